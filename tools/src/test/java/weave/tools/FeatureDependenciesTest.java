@@ -28,6 +28,7 @@ class FeatureDependenciesTest {
     private static final Map<String, Set<String>> FEATURES =
             Map.ofEntries(
                     Map.entry("ipam", Set.of("mesh", "workload")),
+                    Map.entry("membership", Set.of("mesh")),
                     Map.entry("discovery", Set.of("ipam")),
                     Map.entry("dns", Set.of("workload")),
                     Map.entry("docker", Set.of("workload")),

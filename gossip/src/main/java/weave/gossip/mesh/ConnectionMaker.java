@@ -57,7 +57,7 @@ final class ConnectionMaker {
 
     private BiConsumer<PeerName, Boolean> expectation = (name, isBack) -> {};
     private Supplier<List<String>> callers = List::of;
-    private Runnable changeListener = () -> {};
+    private final List<Runnable> changeListeners = new ArrayList<>();
     private final Delayed soon;
     private final Delayed aWhile;
     private final FamilyFilter families;
@@ -183,12 +183,12 @@ final class ConnectionMaker {
     }
 
     void onChange(Runnable listener) {
-        changeListener = listener;
+        changeListeners.add(listener);
     }
 
-    /** Notifies the listener that the mesh or one of our connections has changed. */
+    /** Notifies the listeners that the mesh or one of our connections has changed. */
     void changed() {
-        changeListener.run();
+        changeListeners.forEach(Runnable::run);
     }
 
     boolean isDirect(PeerName name) {
@@ -309,7 +309,8 @@ final class ConnectionMaker {
         } else if (link.isToTarget() && !wasAdded) {
             directPeers.at(link.remoteAddress()).forEach(DirectPeer::failed);
         } else if (cause == CloseCause.PASSWORD
-                && (!link.isToTarget() || directPeers.at(link.remoteAddress()).isEmpty())) {
+                && (!link.isToTarget()
+                        || (target != null && directPeers.at(link.remoteAddress()).isEmpty()))) {
             // A discovered target is dropped with its peer, and would take the reason with it.
             refusedCallers.refused(
                     AddressText.hostOf(link.remoteAddress()), error, loop.nanoTime());

@@ -81,7 +81,7 @@ public final class Connector {
         return parts.connectionMaker().isDirect(peer);
     }
 
-    /** Sets the listener for changes of the topology and of this host's connections. */
+    /** Adds a listener for changes of the topology and of this host's connections. */
     public void onChange(Runnable listener) {
         parts.connectionMaker().onChange(listener);
     }
@@ -220,6 +220,16 @@ public final class Connector {
             target.state(Target.State.ATTEMPTING);
         }
         dial(text, address, false);
+    }
+
+    /** Dials once, unless the address is a target or an attempt at it is under way. */
+    void dialUnlessKnown(InetSocketAddress address) {
+        String text = AddressText.of(address);
+        if (!parts.connectionMaker().targets().containsKey(text)
+                && !connecting.containsKey(text)
+                && handshakesWith(text).findAny().isEmpty()) {
+            dial(text, address, true);
+        }
     }
 
     private Stream<MeshConnection> handshakesWith(String target) {

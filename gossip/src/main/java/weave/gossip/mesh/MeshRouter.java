@@ -292,6 +292,18 @@ public final class MeshRouter implements Mesh {
         return members;
     }
 
+    /**
+     * Has this host remember some members' addresses, and dial those that the mesh does not reach.
+     * Called once, on the loop.
+     *
+     * @param saved what {@code save} was last given
+     */
+    public void rememberMembers(byte[] saved, Consumer<byte[]> save) {
+        if (config.discovery()) {
+            new RememberedMembers(parts, connector, () -> stopped, saved, save).start();
+        }
+    }
+
     public KeyringStatus keyringStatus() {
         List<MeshConnection> connected = neighbours.all();
         return new KeyringStatus(

@@ -2,6 +2,7 @@ package weave.tools.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -23,6 +24,7 @@ import weave.tools.cli.client.WeaveClient;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.UsageException;
 import weave.tools.daemon.config.WrittenArguments;
+import weave.tools.membership.join.TokenText;
 import weave.tools.support.http.BareHttp;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.weaved.Installation;
@@ -102,7 +104,11 @@ public final class WeaveCommand implements Callable<Integer> {
         try {
             weave.written = WrittenArguments.read(arguments);
         } catch (UsageException e) {
-            err.println("weave: " + e.getMessage());
+            err.println("weave: " + TokenText.hide(e.getMessage()));
+            return WRONG_USAGE;
+        }
+        if (hasStrayToken(weave.written.texts())) {
+            err.println("weave: a token is only for `weave join <token>`");
             return WRONG_USAGE;
         }
         line.setOut(out).setErr(err).setUsageHelpWidth(HELP_WIDTH);
@@ -114,6 +120,13 @@ public final class WeaveCommand implements Callable<Integer> {
             return FAILED;
         }
         return status;
+    }
+
+    /** Other commands would print a token, or pass it to the daemon and its log. */
+    private static boolean hasStrayToken(List<String> arguments) {
+        return arguments.stream()
+                .takeWhile(text -> !text.equals("join") && !text.equals("invite"))
+                .anyMatch(TokenText::isIn);
     }
 
     /** The parser of all commands. */
@@ -239,7 +252,7 @@ public final class WeaveCommand implements Callable<Integer> {
         return isInstalledDaemon() ? installation.value(names) : Optional.empty();
     }
 
-    private boolean isInstalledDaemon() {
+    boolean isInstalledDaemon() {
         return chosenAddress().map(installedAddress()::equals).orElse(true);
     }
 
@@ -297,7 +310,7 @@ public final class WeaveCommand implements Callable<Integer> {
             return OK;
         }
         String command = line.getCommandSpec().qualifiedName();
-        String reason = oneLine(reason(e));
+        String reason = oneLine(TokenText.hide(String.valueOf(reason(e))));
         String ownName = line.getCommandName() + ": ";
         String rest = reason.startsWith(ownName) ? reason.substring(ownName.length()) : reason;
         String help = line.getParent() == null ? "" : "; see " + command + " --help";

@@ -24,10 +24,17 @@ public final class NodeName {
      * @throws weave.tools.support.HostException if the bridge's name is taken by something else
      */
     public static PeerNames.Found find(NodeConfig config, StateStore store) {
+        return find(config.name(), config.bridge(), store);
+    }
+
+    /**
+     * @param given by {@code --name}, or {@code null}
+     */
+    public static PeerNames.Found find(PeerName given, String bridge, StateStore store) {
         boolean isCopy = new StateOwner(store, ROOT).isAnother();
         return PeerNames.find(
-                config.name(),
-                () -> WeaveBridge.nameOf(config.bridge()).orElse(null),
+                given,
+                () -> WeaveBridge.nameOf(bridge).orElse(null),
                 () -> isCopy ? null : persisted(store),
                 NodeName::ofMachine);
     }

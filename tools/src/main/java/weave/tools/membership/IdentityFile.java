@@ -12,7 +12,7 @@ import weave.gossip.text.PlainText;
 import weave.tools.support.AtomicFile;
 
 /** This host's key and certificate on disk. It is text, so that it survives a secret store. */
-record IdentityFile(Path path) {
+public record IdentityFile(Path path) {
     private static final String BEGIN = "-----BEGIN WEAVED IDENTITY PRIVATE KEY-----";
     private static final String END = "-----END WEAVED IDENTITY PRIVATE KEY-----";
     private static final int LENGTH_MAX = 1 << 16;
@@ -21,7 +21,7 @@ record IdentityFile(Path path) {
     /**
      * @throws IOException with a reason that repeats nothing of the content
      */
-    HostIdentity read() throws IOException {
+    public HostIdentity read() throws IOException {
         String text = text();
         try {
             String body = text.replace(BEGIN, "").replace(END, "").replaceAll("\\s", "");
@@ -32,7 +32,7 @@ record IdentityFile(Path path) {
     }
 
     /** Returns when the identity is on disk. */
-    void write(HostIdentity identity) throws IOException {
+    public void write(HostIdentity identity) throws IOException {
         String body =
                 Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'})
                         .encodeToString(identity.encode());

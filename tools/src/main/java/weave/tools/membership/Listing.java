@@ -6,13 +6,13 @@ import java.util.stream.Collectors;
 import weave.tools.support.TerminalText;
 
 /** Formats names, times and tables for people. */
-final class Listing {
+public final class Listing {
     private static final int NAMES_MAX = 5;
 
     private Listing() {}
 
     /** The first few names, and the number of the others. */
-    static String some(List<String> names) {
+    public static String some(List<String> names) {
         String first = names.stream().sorted().limit(NAMES_MAX).collect(Collectors.joining(", "));
         int more = names.size() - NAMES_MAX;
         return TerminalText.oneLine(more > 0 ? first + " and " + more + " more" : first);

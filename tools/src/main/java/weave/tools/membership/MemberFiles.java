@@ -17,6 +17,10 @@ import weave.tools.support.HostException;
 
 /** The files of a member, and the check of its identity at the start. */
 public record MemberFiles(IdentitySettings identity, String databasePrefix) {
+    private static final String REJOIN =
+            "run `weave join` here with a new token (set WEAVE_CONFIG to the file of weaved's"
+                    + " flags, unless that is /etc/weave/weaved.conf)";
+
     public static MemberFiles of(NodeConfig config) {
         return new MemberFiles(config.identity(), config.databasePrefix());
     }
@@ -33,7 +37,10 @@ public record MemberFiles(IdentitySettings identity, String databasePrefix) {
     public List<Path> all() {
         return Stream.concat(
                         Stream.of(
-                                log(), lastSeen(), Path.of(databasePrefix + IdentitySettings.FILE)),
+                                log(),
+                                lastSeen(),
+                                Path.of(identity.file() + ".pending"),
+                                Path.of(databasePrefix + IdentitySettings.FILE)),
                         Stream.of(identity.file()).filter(it -> new IdentityFile(it).hasHeader()))
                 .flatMap(file -> Stream.of(file, Path.of(file + ".new")))
                 .toList();
@@ -72,8 +79,7 @@ public record MemberFiles(IdentitySettings identity, String databasePrefix) {
         } catch (IOException e) {
             throw refusal(
                     "cannot read this host's key in " + file + ": " + FileTrouble.reason(e),
-                    "restore the file, or revoke this host on an administrator and "
-                            + rejoinSteps());
+                    "restore the file, or revoke this host on an administrator and " + REJOIN);
         }
     }
 
@@ -91,18 +97,8 @@ public record MemberFiles(IdentitySettings identity, String databasePrefix) {
                     "the key in %s belongs to peer %s(%s), but this host is %s"
                             .formatted(file, certified, own.certificate().nickName(), name),
                     "on a cloned machine, %s; on the original, start weaved with --name=%s"
-                            .formatted(rejoinSteps(), certified));
+                            .formatted(REJOIN, certified));
         }
-    }
-
-    /** How a host whose daemon does not start gets a new identity. */
-    private String rejoinSteps() {
-        String flags = identity.flagsFile().map(Path::toString).orElse("weaved's flags");
-        return "join again: delete the file, "
-                + (identity.isRequired()
-                        ? "remove " + IdentitySettings.FLAG + " from " + flags + ", "
-                        : "")
-                + "start weaved, and run `weave join` with a new token";
     }
 
     private HostException refusal(String problem, String remedy) {

@@ -55,6 +55,7 @@ import weave.tools.kubernetes.service.ServiceTranslation;
 import weave.tools.kubernetes.setup.KubernetesOptions;
 import weave.tools.membership.DialAddresses;
 import weave.tools.membership.MembershipService;
+import weave.tools.membership.join.JoinService;
 import weave.tools.mesh.IdentityService;
 import weave.tools.mesh.PeersService;
 import weave.tools.mesh.diagnosis.NeighbourAddresses;
@@ -195,7 +196,8 @@ final class NodeServices {
                                                 workloads, ports)
                                         .addTo(services, host.watch()));
         services.add("docker events", () -> monitor);
-        services.add("peers", () -> Optional.of(new PeersService(mesh, store)));
+        var peers = services.add("peers", () -> Optional.of(new PeersService(mesh, loop, store)));
+        services.add(JoinService.NAME, () -> peers.map(direct -> join(ipam, direct)));
         services.add(TraversalService.NAME, this::traversal)
                 .ifPresent(
                         nat -> membership.orElseThrow().usePublicAddresses(nat::publicAddresses));
@@ -227,6 +229,11 @@ final class NodeServices {
         host.datapath().ifPresent(datapath -> lines.putAll(datapath.ways()));
         bigTcp.ifPresent(service -> lines.put("BIG TCP", service.status()));
         return lines;
+    }
+
+    private JoinService join(Optional<IpamService> ipam, PeersService peers) {
+        Optional<Cidr> prefix = ipamSettings.flatMap(settings -> settings.ipv6().prefix());
+        return new JoinService(node, mesh, ipam.map(IpamService::ipam), prefix, peers);
     }
 
     private Optional<MembershipService> membership(Optional<HostIdentity> identity) {

@@ -14,6 +14,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import weave.tools.daemon.config.Argument;
 import weave.tools.daemon.config.UsageException;
 import weave.tools.daemon.config.WrittenArguments;
+import weave.tools.membership.join.TokenText;
 import weave.tools.support.EditDistance;
 
 /**
@@ -61,6 +62,12 @@ public final class SecretSyntax {
 
     static List<String> check(
             WrittenArguments written, CommandSpec spec, Predicate<String> resolves) {
+        for (Argument argument : written.arguments()) {
+            if (TokenText.isIn(argument.text())) {
+                throw new UsageException(
+                        argument.located("a token is only for `weave join <token>`"));
+            }
+        }
         SecretSyntax syntax = new SecretSyntax(spec, resolves, written.arguments());
         int at = 0;
         while (at < syntax.arguments.size()) {
