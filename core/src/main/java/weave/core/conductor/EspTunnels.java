@@ -64,6 +64,7 @@ public final class EspTunnels implements AutoCloseable {
                 Executors.newSingleThreadScheduledExecutor(
                         Thread.ofPlatform().daemon().name("weave-esp").factory()));
         lostPeers = datapath::lostPeers;
+        datapath.onExpelled(ip -> tell(() -> kernel.dropPredecessor(ip)));
     }
 
     /**

@@ -1,6 +1,7 @@
 package weave.core.conductor;
 
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import weave.core.fastdp.DirectChannel;
 import weave.core.fastdp.DirectStatus;
 import weave.core.fastdp.FrameCounts;
@@ -113,4 +114,9 @@ public interface FastCarrier {
 
     /** What has been carried to and from a neighbour without passing our agents. */
     OverlayTraffic traffic(long peer);
+
+    /** See {@link weave.core.fastdp.KernelDatapath#verifySenders}. */
+    default CompletableFuture<Void> verifySenders() {
+        return CompletableFuture.completedFuture(null);
+    }
 }

@@ -6,10 +6,12 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -49,6 +51,13 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
     /** When each neighbour's address was last that of a lost peer. On the same thread. */
     private final Map<InetAddress, Long> lostNanos = new HashMap<>();
 
+    /** The addresses of dropped unexpected peers, until a neighbour has them. Same thread. */
+    private final Set<InetAddress> expelled = new HashSet<>();
+
+    /** The tasks of {@link #afterGrace} that have not run, with their addresses. Same thread. */
+    private final Map<Runnable, InetAddress> waiting = new IdentityHashMap<>();
+
+    private volatile Consumer<InetAddress> expelledListener = _ -> {};
     private volatile Consumer<List<LostPeer>> lostListener = _ -> {};
     private volatile List<LostPeer> lostPeers = List.of();
 
@@ -106,7 +115,10 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
 
     @Override
     public void neighbour(long peer, UdpAddress address, UdpAddress local, boolean encrypted) {
-        tell(() -> kernel.neighbour(peer, address.inet(), local.inet(), address.port(), encrypted));
+        tell(() -> {
+            expelled.remove(address.inet());
+            kernel.neighbour(peer, address.inet(), local.inet(), address.port(), encrypted);
+        });
     }
 
     @Override
@@ -175,7 +187,7 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
         tell(() -> {
             kernel.forget(peer);
             if (unexpected.contains(peer)) {
-                kernel.drop(peer);
+                expel(peer);
             }
         });
     }
@@ -191,9 +203,36 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
             if (isBack) {
                 unexpected.remove(peer);
             } else if (unexpected.add(peer)) {
-                kernel.drop(peer);
+                expel(peer);
             }
         });
+    }
+
+    /** Drops a peer, and ends the grace period of the addresses that only it used. */
+    private void expel(long peer) {
+        Set<InetAddress> gone = new HashSet<>(kernel.addresses());
+        kernel.drop(peer);
+        gone.removeAll(kernel.addresses());
+        expelled.addAll(gone);
+        gone.forEach(expelledListener);
+        List<Runnable> due =
+                waiting.keySet().stream().filter(task -> gone.contains(waiting.get(task))).toList();
+        due.forEach(this::runIfWaiting);
+    }
+
+    /** Sets the listener for the addresses of peers that were dropped as unexpected. */
+    void onExpelled(Consumer<InetAddress> listener) {
+        expelledListener = listener;
+    }
+
+    /** See {@link KernelDatapath#dropUnnamed}. */
+    public void dropUnnamed() {
+        tell(kernel::dropUnnamed);
+    }
+
+    @Override
+    public CompletableFuture<Void> verifySenders() {
+        return CompletableFuture.runAsync(kernel::verifySenders, thread);
     }
 
     /** Sets the listener for {@link KernelDatapath#onLostPeers}, which must not block. */
@@ -216,7 +255,7 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
         List<LostPeer> expected = new ArrayList<>();
         for (LostPeer peer : peers) {
             if (unexpected.contains(peer.name())) {
-                kernel.drop(peer.name());
+                expel(peer.name());
             } else {
                 expected.add(peer);
                 lostNanos.put(peer.ip(), now);
@@ -236,10 +275,23 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
      * however late the thread is.
      *
      * @param ip the neighbour's address, or {@link #OF_PREDECESSOR}; the task waits while a lost
-     *     peer is probed there
+     *     peer is probed there, and runs at once when an unexpected peer is dropped there
      */
     void afterGrace(Runnable what, InetAddress ip) {
-        tell(() -> runUnlessLost(what, ip, GRACE_NANOS));
+        tell(() -> {
+            if (expelled.contains(ip)) {
+                what.run();
+            } else {
+                waiting.put(what, ip);
+                runUnlessLost(what, ip, GRACE_NANOS);
+            }
+        });
+    }
+
+    private void runIfWaiting(Runnable what) {
+        if (waiting.remove(what) != null) {
+            what.run();
+        }
     }
 
     private void runUnlessLost(Runnable what, InetAddress ip, long delayNanos) {
@@ -250,7 +302,7 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
                     if (left > 0) {
                         runUnlessLost(what, ip, left);
                     } else {
-                        what.run();
+                        runIfWaiting(what);
                     }
                 };
         thread.schedule(guarded(check), delayNanos, TimeUnit.NANOSECONDS);

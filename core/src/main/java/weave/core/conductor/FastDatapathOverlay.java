@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.agrona.concurrent.status.CountersManager;
 import weave.core.engine.ConnectionCounters;
@@ -52,19 +53,19 @@ public final class FastDatapathOverlay implements Overlay {
     private final Conductor conductor;
     private final FastCarrier carrier;
 
-    /** {@code null} if nothing is ever encrypted. */
-    private final EspTunnels tunnels;
-
     private final ConnectionIds ids;
     private final CountersManager counters;
     private final Executor control;
+
+    /** {@code null} while nothing can be encrypted. */
+    private EspTunnels tunnels;
+
+    private boolean isOffered = true;
 
     /**
      * @param port our control port
      * @param mtu of the containers, in bytes: the longest inner packet
      * @param timeScale divides the timers of the protocol
-     * @param tunnels encrypts connections with a session key; {@code null} if there are no such
-     *     connections
      * @param control runs what listeners are told: the control thread
      */
     public FastDatapathOverlay(
@@ -74,7 +75,6 @@ public final class FastDatapathOverlay implements Overlay {
             Engine engine,
             Conductor conductor,
             FastCarrier carrier,
-            EspTunnels tunnels,
             ConnectionIds ids,
             CountersManager counters,
             Executor control) {
@@ -84,10 +84,37 @@ public final class FastDatapathOverlay implements Overlay {
         this.engine = engine;
         this.conductor = conductor;
         this.carrier = carrier;
-        this.tunnels = tunnels;
         this.ids = ids;
         this.counters = counters;
         this.control = control;
+    }
+
+    /** Sets what encrypts the connections with a session key. */
+    public void encryptBy(EspTunnels chosen) {
+        tunnels = chosen;
+    }
+
+    /**
+     * Has the carrier drop all peers and verify senders, after the connections that have been
+     * stopped so far and before any later one.
+     */
+    public CompletableFuture<Void> verifySenders() {
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        CompletableFuture<Void> done = turn.thenCompose(_ -> carrier.verifySenders());
+        if (!conductor.command(state, () -> turn.complete(null))) {
+            throw new IllegalStateException("the conductor no longer accepts commands");
+        }
+        return done;
+    }
+
+    /** Stops offering this overlay to new connections. */
+    public void withdraw() {
+        isOffered = false;
+    }
+
+    @Override
+    public boolean isOffered() {
+        return isOffered;
     }
 
     @Override

@@ -58,10 +58,10 @@ public final class SleeveOverlay implements Overlay {
     private final Conductor conductor;
     private final ConnectionIds ids;
     private final CountersManager counters;
-    private final FrameCipherFactory ciphers;
     private final Executor control;
+    private FrameCipherFactory ciphers;
 
-    /** {@code null} without a password. */
+    /** {@code null} without encryption. */
     private SleeveSenders trustedSubnets;
 
     /**
@@ -90,9 +90,14 @@ public final class SleeveOverlay implements Overlay {
         this.control = control;
     }
 
+    /** Replaces the ciphers for later connections. */
+    public void encryptBy(FrameCipherFactory chosen) {
+        ciphers = chosen;
+    }
+
     /**
-     * For a host with a password: unencrypted connections accept frames only from their peer's
-     * address. To be called before the first connection.
+     * For a host that encrypts: later unencrypted connections accept frames only from their peer's
+     * address.
      */
     public void verifySenders(List<AddressPrefix> trusted) {
         trustedSubnets = new SleeveSenders(trusted);

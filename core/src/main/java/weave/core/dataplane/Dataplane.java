@@ -4,11 +4,11 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +63,7 @@ public final class Dataplane implements AutoCloseable {
     private static final int STILL_SECONDS_MAX = 5;
 
     private final DataplaneConfig config;
-    private final Deque<AutoCloseable> toClose = new ArrayDeque<>();
+    private final Deque<AutoCloseable> toClose = new ConcurrentLinkedDeque<>();
     private List<Endpoint> endpoints;
     private CountersFile countersFile;
     private Engine engine;
@@ -337,19 +337,20 @@ public final class Dataplane implements AutoCloseable {
     /**
      * The overlay whose frames the kernel carries; only if there is a kernel datapath.
      *
-     * @param esp encrypts connections with a session key, closed with the dataplane; {@code null}
-     *     if there are no such connections
-     * @param keys for {@code esp}
-     * @param renewal how old a key may get
      * @param control runs what the overlay tells the mesh; the control thread
      */
-    public FastDatapathOverlay fastDatapath(
-            EspKernel esp, EspKeys keys, Duration renewal, Executor control) {
-        EspTunnels tunnels =
-                esp == null
-                        ? null
-                        : keep(new EspTunnels(esp, keys, config.self(), renewal, fastDatapath));
-        return overlay(fastDatapath, tunnels, control);
+    public FastDatapathOverlay kernelVxlan(Executor control) {
+        return overlay(fastDatapath, control);
+    }
+
+    /**
+     * The encryption for {@link #kernelVxlan}.
+     *
+     * @param esp closed with the dataplane
+     * @param renewal how old a key may get
+     */
+    public EspTunnels tunnels(EspKernel esp, EspKeys keys, Duration renewal) {
+        return keep(new EspTunnels(esp, keys, config.self(), renewal, fastDatapath));
     }
 
     /**
@@ -359,10 +360,10 @@ public final class Dataplane implements AutoCloseable {
      * @param control runs what the overlay tells the mesh; the control thread
      */
     public FastDatapathOverlay vxlan(Executor control) {
-        return overlay(new UserSpaceCarrier(config.vxlanPort()), null, control);
+        return overlay(new UserSpaceCarrier(config.vxlanPort()), control);
     }
 
-    private FastDatapathOverlay overlay(FastCarrier carrier, EspTunnels tunnels, Executor control) {
+    private FastDatapathOverlay overlay(FastCarrier carrier, Executor control) {
         return new FastDatapathOverlay(
                 config.port(),
                 config.localMtu(),
@@ -370,7 +371,6 @@ public final class Dataplane implements AutoCloseable {
                 engine,
                 conductor,
                 carrier,
-                tunnels,
                 connectionIds,
                 countersFile.manager(),
                 control);

@@ -81,6 +81,9 @@ public interface EspKernel extends AutoCloseable {
      */
     void dropPredecessors();
 
+    /** The same for the keys of one address. */
+    default void dropPredecessor(InetAddress remoteIp) {}
+
     /** Restores what others may have changed; called every few seconds. */
     void look();
 

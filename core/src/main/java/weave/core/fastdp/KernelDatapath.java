@@ -3,6 +3,7 @@ package weave.core.fastdp;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import weave.core.control.ForwardingSnapshot;
@@ -100,6 +101,19 @@ public interface KernelDatapath extends AutoCloseable {
      * neighbour, or to a lost peer, for good. One that is connected by this datapath goes on.
      */
     void drop(long peer);
+
+    /** Ends a predecessor's entries now, if it has left no names by which to {@link #drop} them. */
+    default void dropUnnamed() {}
+
+    /** The addresses to which any entry leads: of neighbours, lost peers or a predecessor. */
+    Set<InetAddress> addresses();
+
+    /**
+     * Removes the entries of all peers, and accepts VXLAN only from later neighbours, as if it had
+     * been opened with encryption. No neighbour may be connected. Unlike the other methods, it
+     * throws a {@link RuntimeException} if the kernel refuses.
+     */
+    void verifySenders();
 
     /**
      * Sets the listener that receives all lost peers, every few seconds at least while there are

@@ -14,6 +14,11 @@ public interface Overlay {
      */
     String name();
 
+    /** Whether new connections may use it. */
+    default boolean isOffered() {
+        return true;
+    }
+
     /** The features in which this overlay tells neighbours something beside its name. */
     default Map<String, String> features() {
         return Map.of();

@@ -92,7 +92,8 @@ public final class OverlaySwitch {
 
     /** The value of the feature {@link #FEATURE} that announces {@code ours}. */
     public static String announcement(List<Overlay> ours) {
-        return String.join(" ", ours.stream().map(Overlay::name).toList());
+        return String.join(
+                " ", ours.stream().filter(Overlay::isOffered).map(Overlay::name).toList());
     }
 
     /**
@@ -264,7 +265,10 @@ public final class OverlaySwitch {
     static List<Overlay> negotiate(List<Overlay> ours, String announced) throws OverlayException {
         Set<String> theirs = announced == null ? Set.of() : Set.copyOf(names(announced));
         List<Overlay> common =
-                ours.stream().filter(overlay -> theirs.contains(overlay.name())).toList();
+                ours.stream()
+                        .filter(Overlay::isOffered)
+                        .filter(overlay -> theirs.contains(overlay.name()))
+                        .toList();
         if (common.isEmpty()) {
             throw new OverlayException("no overlays in common with peer");
         }

@@ -7,8 +7,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -173,9 +175,30 @@ class FastDatapathTest {
         assertEquals(3, kernel.told.size());
     }
 
+    @Test
+    void shouldEndTheGracePeriodWhenTheLastPeerAtAnAddressIsUnexpected() {
+        UdpAddress address = UdpAddress.of(UdpAddress.inetOf(IP), 6784);
+        datapath.onExpelled(_ -> kernel.told.add("expelled"));
+        datapath.neighbour(PEER, address, address, true);
+        datapath.neighbour(PEER + 1, address, address, true);
+        datapath.afterGrace(() -> kernel.told.add("earlier keys"), address.inet());
+
+        datapath.expect(PEER, false);
+        datapath.expect(PEER + 1, false);
+        datapath.afterGrace(() -> kernel.told.add("later keys"), address.inet());
+        datapath.neighbour(PEER, address, address, true);
+        datapath.afterGrace(() -> kernel.told.add("keys of a new connection"), address.inet());
+        datapath.verifySenders().join();
+
+        assertEquals(
+                List.of("drop 2", "drop 3", "expelled", "earlier keys", "later keys"),
+                kernel.told.stream().filter(one -> one.matches("drop.*|exp.*|.*keys.*")).toList());
+    }
+
     /** Writes down what it is told. */
     private static final class Kernel implements KernelDatapath {
         private final List<String> told = new CopyOnWriteArrayList<>();
+        private final Map<Long, InetAddress> addresses = new HashMap<>();
         private volatile int laterSeconds;
         private ScheduledExecutorService own;
 
@@ -198,6 +221,7 @@ class FastDatapathTest {
         @Override
         public void neighbour(
                 long peer, InetAddress ip, InetAddress localIp, int udpPort, boolean encrypted) {
+            addresses.put(peer, ip);
             told.add(
                     "neighbour "
                             + peer
@@ -220,6 +244,17 @@ class FastDatapathTest {
         @Override
         public void drop(long peer) {
             told.add("drop " + peer);
+            addresses.remove(peer);
+        }
+
+        @Override
+        public Set<InetAddress> addresses() {
+            return Set.copyOf(addresses.values());
+        }
+
+        @Override
+        public void verifySenders() {
+            told.add("verify senders");
         }
 
         @Override

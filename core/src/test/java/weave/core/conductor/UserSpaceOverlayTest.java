@@ -54,7 +54,6 @@ class UserSpaceOverlayTest {
                     engine,
                     new Conductor(engine),
                     new UserSpaceCarrier(PORT + 1),
-                    null,
                     new ConnectionIds(),
                     counters,
                     Runnable::run);

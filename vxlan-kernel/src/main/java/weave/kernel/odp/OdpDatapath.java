@@ -21,7 +21,6 @@ import weave.core.fastdp.KernelDatapathStatus;
 import weave.core.fastdp.UpcallPort;
 import weave.core.overlay.OverlayTraffic;
 import weave.core.udp.UdpAddress;
-import weave.kernel.link.Links;
 import weave.kernel.netlink.MalformedMessageException;
 import weave.kernel.netlink.NetlinkListener;
 import weave.kernel.netlink.NetlinkMessage;
@@ -84,9 +83,9 @@ public final class OdpDatapath implements KernelDatapath {
     private final FlowTable table;
     private final Adoption adoption;
     private final OdpThread thread;
-    private final boolean hasPassword;
     private final long startedNanos = System.nanoTime();
 
+    private boolean hasPassword;
     private ScheduledExecutorService told;
     private long sweptNanos = startedNanos;
     private long refreshedNanos = startedNanos;
@@ -115,7 +114,7 @@ public final class OdpDatapath implements KernelDatapath {
         hasPassword = settings.hasPassword();
         publishSenders();
         try {
-            Datapath datapath = open(settings);
+            Datapath datapath = OdpDevices.openDatapath(kernel, settings);
             devices =
                     new OdpDevices(
                             kernel, datapath, settings, ports, misses.port(), upcalls.port());
@@ -181,21 +180,6 @@ public final class OdpDatapath implements KernelDatapath {
         review();
     }
 
-    private Datapath open(OdpSettings settings) {
-        String name = settings.datapath();
-        Optional<Datapath> found = kernel.datapath(name);
-        found.ifPresent(kernel::adopt);
-        Datapath datapath = found.orElseGet(() -> kernel.createDatapath(name));
-        try (Links links = new Links()) {
-            links.byName(name)
-                    .ifPresent(link -> {
-                        links.setMtu(link, settings.mtu());
-                        links.setUp(link);
-                    });
-        }
-        return datapath;
-    }
-
     @Override
     public String name() {
         return "odp";
@@ -253,6 +237,26 @@ public final class OdpDatapath implements KernelDatapath {
         if (table.stopAdopting(peer)) {
             review();
         }
+    }
+
+    @Override
+    public synchronized void dropUnnamed() {
+        table.endAdoption();
+        compiler.setSettling(false);
+        review();
+    }
+
+    @Override
+    public synchronized Set<InetAddress> addresses() {
+        return neighbours.addresses();
+    }
+
+    @Override
+    public synchronized void verifySenders() {
+        hasPassword = true;
+        neighbours.clear();
+        publishSenders();
+        dropUnnamed();
     }
 
     @Override
@@ -349,9 +353,7 @@ public final class OdpDatapath implements KernelDatapath {
             publishSenders();
         }
         if (table.isAdopting() && nowNanos - startedNanos > ADOPTION_NANOS) {
-            table.endAdoption();
-            compiler.setSettling(false);
-            hasChanged = true;
+            dropUnnamed();
         }
         if (nowNanos - sweptNanos > SWEEP_NANOS) {
             sweptNanos = nowNanos;

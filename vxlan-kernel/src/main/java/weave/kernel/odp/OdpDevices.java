@@ -3,7 +3,9 @@ package weave.kernel.odp;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import weave.kernel.link.Links;
 import weave.kernel.netlink.NetlinkMessage;
 import weave.linux.LinuxException;
 
@@ -153,5 +155,21 @@ final class OdpDevices {
 
     private boolean isContainers(Vport port) {
         return settings.bridgeLink().map(port.name()::equals).orElse(!port.isVxlan());
+    }
+
+    /** Adopts the datapath, or creates it. */
+    static Datapath openDatapath(Openvswitch kernel, OdpSettings settings) {
+        String name = settings.datapath();
+        Optional<Datapath> found = kernel.datapath(name);
+        found.ifPresent(kernel::adopt);
+        Datapath datapath = found.orElseGet(() -> kernel.createDatapath(name));
+        try (Links links = new Links()) {
+            links.byName(name)
+                    .ifPresent(link -> {
+                        links.setMtu(link, settings.mtu());
+                        links.setUp(link);
+                    });
+        }
+        return datapath;
     }
 }

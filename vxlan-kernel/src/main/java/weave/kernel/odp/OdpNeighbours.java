@@ -1,12 +1,16 @@
 package weave.kernel.odp;
 
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.agrona.collections.Int2IntHashMap;
 import weave.core.control.ForwardingSnapshot;
+import weave.core.udp.UdpAddress;
 
 /** Knows the neighbours: where their VXLAN goes, and whether it goes there from here. */
 final class OdpNeighbours {
@@ -142,6 +146,16 @@ final class OdpNeighbours {
         if (neighbour != null && neighbour.isLeaving && !neighbour.isBack) {
             neighbour.deadlineNanos = nowNanos;
         }
+    }
+
+    void clear() {
+        neighbours.clear();
+    }
+
+    Set<InetAddress> addresses() {
+        return neighbours.values().stream()
+                .map(one -> UdpAddress.inetOf(one.ip))
+                .collect(Collectors.toSet());
     }
 
     /** Whether any neighbour is leaving. */

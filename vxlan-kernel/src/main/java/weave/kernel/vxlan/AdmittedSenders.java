@@ -19,13 +19,13 @@ import weave.linux.bpf.BpfMap;
 final class AdmittedSenders {
     private record Sender(InetAddress address, boolean isEncrypted) {}
 
-    private final Optional<BpfMap> map;
+    private final DatapathMaps maps;
     private final MemorySegment key;
     private final MemorySegment value;
     private final Map<Integer, Sender> byIndex = new HashMap<>();
 
     AdmittedSenders(DatapathMaps maps, Arena arena) {
-        map = maps.admitted();
+        this.maps = maps;
         key = arena.allocate(DatapathMaps.IPV6_LENGTH, Long.BYTES);
         value = arena.allocate(JAVA_INT);
     }
@@ -45,6 +45,7 @@ final class AdmittedSenders {
     }
 
     private void write(InetAddress address) {
+        Optional<BpfMap> map = maps.admitted();
         if (map.isEmpty()) {
             return;
         }

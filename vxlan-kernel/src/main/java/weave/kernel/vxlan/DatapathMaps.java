@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import weave.kernel.endpoint.Clock;
 import weave.linux.bpf.BpfMap;
@@ -206,7 +207,7 @@ final class DatapathMaps implements AutoCloseable {
     private int clock;
 
     private DatapathMaps(Map<String, BpfMap> byName) {
-        this.byName = byName;
+        this.byName = new ConcurrentHashMap<>(byName);
     }
 
     /**

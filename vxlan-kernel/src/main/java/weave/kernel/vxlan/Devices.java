@@ -124,6 +124,19 @@ final class Devices implements AutoCloseable {
         }
     }
 
+    /** Adds the {@link SenderCheck} to the attached programs of a running datapath. */
+    void verifySenders(VxlanConfig config) {
+        maps.addAdmitted();
+        inbound.values().forEach(BpfProgram::close);
+        inbound.clear();
+        if (steering != null) {
+            steering.close();
+            steering = null;
+            prepareSteering();
+        }
+        replaceReceivingPrograms(config);
+    }
+
     /**
      * Replaces a predecessor's programs on the devices for other UDP ports and on uplinks. They
      * would go on accepting its senders, or any sender, until a neighbour needs that link.

@@ -14,7 +14,7 @@ import weave.linux.bpf.BpfMap;
 final class HostEntry {
     private final BpfMap map;
     private final long self;
-    private final boolean hasPassword;
+    private boolean hasPassword;
     private int state = ProbeFrame.UNATTENDED;
 
     HostEntry(BpfMap map, long self, boolean hasPassword) {
@@ -27,6 +27,12 @@ final class HostEntry {
     /** Has the peers stop forwarding to this host once its daemon has ended. */
     synchronized void markStopped() {
         state = ProbeFrame.STOPPED;
+        write();
+    }
+
+    /** Tells a successor that the entries are those of a daemon that encrypts. */
+    synchronized void markEncrypted() {
+        hasPassword = true;
         write();
     }
 

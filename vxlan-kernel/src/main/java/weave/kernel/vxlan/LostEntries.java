@@ -13,7 +13,8 @@ import weave.linux.bpf.BpfMap;
 /**
  * The way to each {@link weave.core.fastdp.LostPeer}, which stays when frames to it are suspended.
  * It is in a map, so that the programs accept the peer's probe responses, and the next daemon goes
- * on probing. Used by one thread.
+ * on probing. The entries of other peers hold only the two names, by which the next daemon can drop
+ * a peer. Used by one thread.
  *
  * <pre>
  *   | index of the next hop, or 0 (4) | its UDP port (4) | peer name (8) | next hop's name (8) |
@@ -32,6 +33,7 @@ final class LostEntries {
     private final MemorySegment key;
     private final MemorySegment value;
     private final Map<Integer, Entry> byShortId = new TreeMap<>();
+    private final Entry[] names = new Entry[DatapathMaps.PEERS];
 
     /**
      * @param hop the index of the next hop, which is not reused while an entry has it
@@ -46,16 +48,31 @@ final class LostEntries {
         value = arena.allocate(LENGTH, Long.BYTES);
         for (int shortId = 0; shortId < DatapathMaps.PEERS; shortId++) {
             key.set(JAVA_INT, 0, shortId);
-            if (map.lookup(key, value) && value.get(JAVA_INT, HOP) != 0) {
+            map.lookup(key, value);
+            long name = value.get(JAVA_LONG, NAME);
+            long hopName = value.get(JAVA_LONG, HOP_NAME);
+            int hop = value.get(JAVA_INT, HOP);
+            names[shortId] = name == 0 ? EMPTY : new Entry(name, 0, hopName, 0);
+            if (hop != 0) {
                 byShortId.put(
-                        shortId,
-                        new Entry(
-                                value.get(JAVA_LONG, NAME),
-                                value.get(JAVA_INT, HOP),
-                                value.get(JAVA_LONG, HOP_NAME),
-                                value.get(JAVA_INT, UDP_PORT)));
+                        shortId, new Entry(name, hop, hopName, value.get(JAVA_INT, UDP_PORT)));
             }
         }
+    }
+
+    /** Records whose short id this is, and to which neighbour its frames go. */
+    void setNames(int shortId, long name, long hopName) {
+        if (names[shortId].name() != name || names[shortId].hopName() != hopName) {
+            names[shortId] = new Entry(name, 0, hopName, 0);
+            if (!byShortId.containsKey(shortId)) {
+                write(shortId, names[shortId]);
+            }
+        }
+    }
+
+    /** The last {@link #setNames} of any daemon, as an entry without a hop; 0 for no name. */
+    Entry namesOf(int shortId) {
+        return names[shortId];
     }
 
     /** A copy of the entries, by short id. */
@@ -79,7 +96,7 @@ final class LostEntries {
 
     void remove(int shortId) {
         if (byShortId.remove(shortId) != null) {
-            write(shortId, EMPTY);
+            write(shortId, names[shortId]);
         }
     }
 

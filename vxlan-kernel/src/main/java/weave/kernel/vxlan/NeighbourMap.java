@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.BitSet;
+import java.util.stream.IntStream;
 
 /**
  * The kernel's map of neighbours by index, and the allocation of these indexes. An index in use may
@@ -49,6 +50,11 @@ final class NeighbourMap {
 
     void free(int index) {
         free.set(index);
+    }
+
+    /** The indexes that are in use. */
+    IntStream used() {
+        return IntStream.range(1, DatapathMaps.NEIGHBOURS).filter(index -> !free.get(index));
     }
 
     boolean isFree(int index) {

@@ -28,6 +28,7 @@ final class PeerEntries implements AutoCloseable {
     private final LostEntries lost;
     private final PeerMap programmed;
     private final NeighbourAddresses addresses;
+    private final PeerRemoval removal;
     private final ShortIdOwners owners = new ShortIdOwners();
 
     /**
@@ -53,6 +54,7 @@ final class PeerEntries implements AutoCloseable {
         lost = new LostEntries(maps, arena);
         programmed = new PeerMap(maps, arena);
         addresses = new NeighbourAddresses(maps, arena);
+        removal = new PeerRemoval(this, neighbours, programmed, addresses);
         programmed.kernelOnly().stream().map(programmed::nextHop).forEach(this::adopt);
         lost.all().values().forEach(entry -> adopt(entry.hop()));
     }
@@ -255,7 +257,7 @@ final class PeerEntries implements AutoCloseable {
         programmed.flush();
     }
 
-    private void removeRoute(int shortId) {
+    void removeRoute(int shortId) {
         writePeer(shortId, snapshot.principal(shortId) != ForwardingSnapshot.NONE, NOBODY);
     }
 
@@ -303,12 +305,8 @@ final class PeerEntries implements AutoCloseable {
         return neighbours.values().stream().filter(one -> one.index == index).findAny();
     }
 
-    /** Removes the entry of a kernel-only peer at once. */
-    void cutOff(int shortId) {
-        if (programmed.isKernelOnly(shortId)) {
-            removeRoute(shortId);
-            programmed.flush();
-        }
+    PeerRemoval removal() {
+        return removal;
     }
 
     LostEntries lost() {
@@ -355,15 +353,7 @@ final class PeerEntries implements AutoCloseable {
             }
         }
         programmed.flush();
-        lost.all().values().forEach(entry -> ours[entry.hop()] = true);
-        held.stream().forEach(shortId -> ours[programmed.nextHop(shortId)] = true);
-        for (int index = 1; index < DatapathMaps.NEIGHBOURS; index++) {
-            if (!ours[index]) {
-                programmed.setPlain(index, false);
-                addresses.remove(index);
-                indexes.free(index);
-            }
-        }
+        removal.freeUnused();
     }
 
     /** Writes new routes and short ids; returns the result of {@link ShortIdOwners#follow}. */
@@ -417,6 +407,9 @@ final class PeerEntries implements AutoCloseable {
         }
         fading.clear(shortId);
         faded.clear(shortId);
+        if (hop != null) {
+            lost.setNames(shortId, owners.of(shortId), isAwaited ? owners.of(shortId) : next);
+        }
         writePeer(shortId, known || hop != null, hop == null ? NOBODY : hop.index, isAwaited);
     }
 

@@ -90,16 +90,6 @@ final class UnattendedWatch {
         }
     }
 
-    /** Stops forwarding to a peer at once. Call it before {@link PeerEntries#drop(long)}. */
-    void cutOff(long peer) {
-        lost.all()
-                .forEach((shortId, entry) -> {
-                    if (entry.name() == peer) {
-                        peers.cutOff(shortId);
-                    }
-                });
-    }
-
     void resume(long peer) {
         BitSet forwarded = peers.kernelOnly();
         lost.all()
@@ -156,7 +146,8 @@ final class UnattendedWatch {
             int hop = peers.nextHop(shortId);
             if (known == null || known.name() != name || known.hop() != hop) {
                 int port = portOfDevice.applyAsInt(peers.indexes().deviceOf(hop));
-                long hopName = peers.nameAt(hop).orElse(name);
+                long recorded = lost.namesOf(shortId).hopName();
+                long hopName = peers.nameAt(hop).orElse(recorded == 0 ? name : recorded);
                 lost.put(shortId, new LostEntries.Entry(name, hop, hopName, port));
             }
         } else if (prober.hasState(shortId, ProbeFrame.STOPPED)

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -41,12 +42,6 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     private static final int MAC_SECONDS_MAX = 300;
 
     private static final int SWEEP_SECONDS = 60;
-
-    /**
-     * For so long after a connection has ended, others may still say that they reach the neighbour,
-     * though its daemon has ended and left them, too: they gather such news for a second.
-     */
-    private static final int RUMOUR_SECONDS = 2;
 
     private final VxlanConfig config;
     private final UpcallTap upcalls;
@@ -394,24 +389,28 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
 
     @Override
     public void forget(long peer) {
-        int times = peers.forget(peer);
+        peers.removal().forget(peer, tasks);
         uplinks.forget(peer);
         paths.forget(peer);
-        tasks.runAfter(() -> peers.detour(peer, times), RUMOUR_SECONDS, TimeUnit.SECONDS);
-        tasks.runAfter(() -> expire(peer, times), GRACE_SECONDS, TimeUnit.SECONDS);
         unattended.update();
-    }
-
-    private void expire(long peer, int times) {
-        if (!peers.drop(peer, times)) {
-            tasks.runAfter(() -> expire(peer, times), 1, TimeUnit.SECONDS);
-        }
     }
 
     @Override
     public void drop(long peer) {
-        unattended.cutOff(peer);
-        peers.drop(peer);
+        peers.removal().remove(peer);
+    }
+
+    @Override
+    public Set<InetAddress> addresses() {
+        return peers.removal().addresses();
+    }
+
+    @Override
+    public void verifySenders() {
+        peers.removal().removeAll();
+        macs.removeRemote(_ -> true);
+        devices.verifySenders(config);
+        host.markEncrypted();
     }
 
     @Override

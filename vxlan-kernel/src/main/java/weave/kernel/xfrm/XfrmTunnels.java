@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import weave.core.fastdp.EspException;
 import weave.core.fastdp.EspKernel;
 import weave.core.fastdp.EspPath;
@@ -287,6 +288,17 @@ public final class XfrmTunnels implements EspKernel {
         leftPolicies = List.of();
         leftAssociations = List.of();
         rules.dropPredecessors();
+    }
+
+    @Override
+    public void dropPredecessor(InetAddress remoteIp) {
+        Predicate<SecurityPolicy> isItsPolicy = left -> left.destination().equals(remoteIp);
+        Predicate<SecurityAssociation> isItsKey =
+                left -> left.source().equals(remoteIp) || left.destination().equals(remoteIp);
+        leftPolicies.stream().filter(isItsPolicy).forEach(this::delete);
+        leftAssociations.stream().filter(isItsKey).forEach(this::delete);
+        leftPolicies = leftPolicies.stream().filter(isItsPolicy.negate()).toList();
+        leftAssociations = leftAssociations.stream().filter(isItsKey.negate()).toList();
     }
 
     @Override

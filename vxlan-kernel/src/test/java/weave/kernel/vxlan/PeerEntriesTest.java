@@ -11,6 +11,7 @@ import static weave.core.udp.UdpAddress.inetOf;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +88,50 @@ class PeerEntriesTest {
                         neighbour.get(JAVA_INT, DatapathMaps.NEIGHBOUR_CARRIES) == 0
                                 ? " not yet"
                                 : "");
+    }
+
+    private void restartWithTwoNeighbours() {
+        begin();
+        peers.neighbour(OTHER, inetOf(OTHER_IP), inetOf(0), DEVICE, 0);
+        peers.carry(OTHER, true);
+        peers.close();
+        peers = new PeerEntries(maps, ForwardingSnapshot.alone(SELF));
+    }
+
+    @Test
+    void shouldRemoveAPredecessorsNeighbourAndWhomItRelaysWhenItIsNamed() {
+        restartWithTwoNeighbours();
+
+        peers.removal().remove(NEIGHBOUR);
+
+        assertEquals("unknown", programmed(ID_NEIGHBOUR));
+        assertEquals("unknown", programmed(ID_PEER));
+        assertEquals("c0000203 by 7", programmed(ID_OTHER));
+        assertEquals(Set.of(inetOf(OTHER_IP)), peers.removal().addresses());
+    }
+
+    @Test
+    void shouldKeepTheRelayWhenAPredecessorsRelayedPeerIsRemoved() {
+        restartWithTwoNeighbours();
+
+        peers.removal().remove(PEER);
+
+        assertEquals("unknown", programmed(ID_PEER));
+        assertEquals("c0000202 by 7", programmed(ID_NEIGHBOUR));
+    }
+
+    @Test
+    void shouldLeaveNoRouteWhenOwnAndInheritedPeersAreRemoved() {
+        restartWithTwoNeighbours();
+        begin();
+
+        peers.removal().removeAll();
+        peers.routes(routes(NEIGHBOUR).build());
+
+        for (int shortId : new int[] {ID_PEER, ID_NEIGHBOUR, ID_OTHER}) {
+            assertEquals("no route", programmed(shortId));
+        }
+        assertEquals(Set.of(), peers.removal().addresses());
     }
 
     private void restartOnThePlainPath() {
