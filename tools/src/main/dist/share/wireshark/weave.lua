@@ -40,6 +40,8 @@ local m = {
         [7] = "overlay control",
         [8] = "identity",
         [9] = "keyring",
+        [10] = "handover",
+        [11] = "replaces",
         [12] = "membership",
     }),
     channel = ProtoField.string("weave.channel", "Channel"),
@@ -983,11 +985,12 @@ end
 local KIND_NAMES = {
     [0] = "heartbeat", "heartbeat received", "fragmentation test received", "MTU probe received",
     "gossip", "unicast", "broadcast", "overlay control", "identity", "keyring",
-    [12] = "membership",
+    "handover", "replaces", "membership",
 }
 local IDENTITY, IDENTITY_KINDS = 8, 6
 local KEYRING, PROOF_LENGTH = 9, 32
-local MEMBERSHIP, MEMBERSHIP_TYPES = 12, 5
+local HANDOVER, REPLACES, REPLACES_LENGTH = 10, 11, 10
+local MEMBERSHIP, MEMBERSHIP_KINDS = 12, 5
 
 local function add_message(tree, range)
     local kind = range(0, 1):uint()
@@ -1041,8 +1044,11 @@ local function is_message(start, length)
         -- A member without passwords sends an empty list.
         return length % PROOF_LENGTH == 1
     end
+    if kind == HANDOVER or kind == REPLACES then
+        return length == (kind == REPLACES and REPLACES_LENGTH or 1)
+    end
     if kind == MEMBERSHIP then
-        return length >= 2 and start:byte(2) >= 1 and start:byte(2) <= MEMBERSHIP_TYPES
+        return length >= 2 and start:byte(2) >= 1 and start:byte(2) <= MEMBERSHIP_KINDS
     end
     if kind == IDENTITY then
         return length >= 2 and start:byte(2) >= 1 and start:byte(2) <= IDENTITY_KINDS

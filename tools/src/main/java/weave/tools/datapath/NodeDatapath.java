@@ -335,7 +335,7 @@ public record NodeDatapath(
      *
      * @throws HostException if the kernel refuses
      */
-    static void silence(DatapathConfig config) {
+    public static void silence(DatapathConfig config) {
         try {
             VxlanDatapath.remove(config.bridge());
             takeOdpAway(config);

@@ -4,7 +4,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import weave.core.fastdp.EspKernel;
 import weave.gossip.crypto.AegisFrameCiphers;
 import weave.gossip.crypto.AesGcmFrameCiphers;
@@ -26,10 +25,6 @@ public final class NodeEncryption {
 
     /** What encrypts the frames that go by sleeve. */
     public static NegotiatedFrameCiphers ciphers(DatapathConfig config) {
-        if (!config.node().isEncrypted()) {
-            LOG.log(Level.INFO, "Encryption: off, no password is set");
-            return NegotiatedFrameCiphers.unused();
-        }
         SecretBoxes secretBoxes = SecretBoxes.suited();
         NegotiatedFrameCiphers ciphers =
                 config.node().frameCipher() == CipherChoice.SECRET_BOX
@@ -72,14 +67,8 @@ public final class NodeEncryption {
 
     /**
      * Looks whether this kernel can do it; if not, encrypted connections go by sleeve, and say why.
-     *
-     * @return empty if nothing is encrypted
      */
-    public static Optional<EspKernel> open(DatapathConfig config, EspFirewall rules) {
-        if (!config.node().isEncrypted()) {
-            clear(config);
-            return Optional.empty();
-        }
+    public static EspKernel open(DatapathConfig config, EspFirewall rules) {
         int requestId = XfrmTunnels.requestId(config.bridge());
         EspKernel esp = XfrmTunnels.open(rules, requestId);
         if (esp.trouble().isEmpty()) {
@@ -91,7 +80,7 @@ public final class NodeEncryption {
                             + esp.trouble()
                             + "; encrypted connections use sleeve");
         }
-        return Optional.of(esp);
+        return esp;
     }
 
     /** What a predecessor with a password has left would encrypt what nobody decrypts. */

@@ -5,7 +5,6 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import weave.core.dataplane.Dataplane;
 import weave.core.overlay.Overlay;
@@ -111,29 +110,22 @@ public record NodeUplink(Optional<HostUplink> uplink, String reason) {
         return uplink.map(up -> up.follow(sleeve, dataplane, control)).orElse(sleeve);
     }
 
-    /**
-     * What user space carries frames by, in the order of preference: sleeve, and VXLAN of those
-     * whose kernels carry theirs.
-     *
-     * @param control runs what overlays tell the mesh
-     */
-    public List<Overlay> overlays(
-            DatapathConfig config, Dataplane dataplane, Overlay sleeve, Executor control) {
+    /** Logs with whom frames go in VXLAN. */
+    public void logVxlan(DatapathConfig config, boolean isEncrypted) {
         if (uplink.isPresent()) {
-            LOG.log(Level.INFO, "Uplink: fastdp: " + vxlan(config));
+            LOG.log(Level.INFO, "Uplink: fastdp: " + vxlan(config, isEncrypted));
         }
-        return takesVxlan(config) ? List.of(dataplane.vxlan(control), sleeve) : List.of(sleeve);
     }
 
     /** With whom frames go in VXLAN. */
-    private static String vxlan(DatapathConfig config) {
+    private static String vxlan(DatapathConfig config, boolean isEncrypted) {
         if (!config.datapath().fastdp()) {
             return "off, as configured";
         }
         if (!NodeDatapath.isPortAbove(config)) {
             return "off, there is no port above " + config.node().port();
         }
-        if (!config.node().isEncrypted()) {
+        if (!isEncrypted) {
             return "used with peers that have a kernel datapath";
         }
         return (hasTrustedSubnets(config) ? "in trusted subnets only" : "off")
@@ -141,8 +133,8 @@ public record NodeUplink(Optional<HostUplink> uplink, String reason) {
     }
 
     /** What reports tell of it; empty for nothing. On the control thread. */
-    public Map<String, Object> report(DatapathConfig config) {
-        return uplink.map(up -> UplinkReport.of(up.status(), vxlan(config)))
+    public Map<String, Object> report(DatapathConfig config, boolean isEncrypted) {
+        return uplink.map(up -> UplinkReport.of(up.status(), vxlan(config, isEncrypted)))
                 .orElse(reason.isEmpty() ? Map.of() : UplinkReport.absent(reason));
     }
 
@@ -157,7 +149,8 @@ public record NodeUplink(Optional<HostUplink> uplink, String reason) {
                 && (!config.node().isEncrypted() || hasTrustedSubnets(config));
     }
 
-    private static boolean hasTrustedSubnets(DatapathConfig config) {
+    /** Whether a daemon that encrypts may have unencrypted neighbours for VXLAN. */
+    public static boolean hasTrustedSubnets(DatapathConfig config) {
         return !config.node().trustedSubnets().texts().isEmpty();
     }
 

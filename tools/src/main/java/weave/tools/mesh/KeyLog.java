@@ -49,8 +49,10 @@ public final class KeyLog implements SessionListener, Service {
     private static final HexFormat HEX = HexFormat.of();
 
     private final Path file;
-    private final FileChannel channel;
     private final ExecutorService disk = Threads.serial("weaved-key-log", WAITING_MAX);
+
+    /** {@code null} until the first key, on a daemon that has started unencrypted. */
+    private volatile FileChannel channel;
 
     /**
      * Why the last line is not in the file; {@code null} if it is. Written by the disk's thread.
@@ -63,7 +65,7 @@ public final class KeyLog implements SessionListener, Service {
     }
 
     /**
-     * @return empty without {@code --key-log}, or without a password
+     * @return empty without {@code --key-log}
      * @throws HostException if the file cannot be written
      */
     public static Optional<KeyLog> of(NodeConfig config) {
@@ -71,8 +73,8 @@ public final class KeyLog implements SessionListener, Service {
             return Optional.empty();
         }
         if (!config.isEncrypted()) {
-            LOG.log(Level.WARNING, "--key-log: there are no keys without a password");
-            return Optional.empty();
+            LOG.log(Level.WARNING, "--key-log: there are no keys without encryption");
+            return Optional.of(new KeyLog(config.keyLog().get(), null));
         }
         KeyLog log = open(config.keyLog().get());
         LOG.log(Level.WARNING, "--key-log: " + log.warning());
@@ -86,19 +88,23 @@ public final class KeyLog implements SessionListener, Service {
      */
     static KeyLog open(Path file) {
         try {
-            FileChannel channel = SecretFile.append(file);
-            try {
-                SecretFile.write(channel, TITLE.getBytes(StandardCharsets.US_ASCII));
-            } catch (IOException e) {
-                channel.close();
-                throw new FileSystemException(file.toString(), null, e.getMessage());
-            }
-            return new KeyLog(file, channel);
+            return new KeyLog(file, create(file));
         } catch (FileSystemException e) {
             throw FileTrouble.explained("cannot write", "--key-log", e);
         } catch (IOException e) {
             throw new HostException("cannot write " + file + ": " + e.getMessage(), e);
         }
+    }
+
+    private static FileChannel create(Path file) throws IOException {
+        FileChannel channel = SecretFile.append(file);
+        try {
+            SecretFile.write(channel, TITLE.getBytes(StandardCharsets.US_ASCII));
+        } catch (IOException e) {
+            channel.close();
+            throw new FileSystemException(file.toString(), null, e.getMessage());
+        }
+        return channel;
     }
 
     @Override
@@ -142,6 +148,10 @@ public final class KeyLog implements SessionListener, Service {
 
     private void write(String line) {
         try {
+            if (channel == null) {
+                LOG.log(Level.WARNING, "--key-log: " + warning());
+                channel = create(file);
+            }
             // A line that was cut off stays alone.
             String start = failure == null ? "" : "\n";
             SecretFile.write(channel, (start + line).getBytes(StandardCharsets.US_ASCII));
@@ -161,7 +171,7 @@ public final class KeyLog implements SessionListener, Service {
 
     @Override
     public Optional<String> trouble() {
-        return Optional.of(warning());
+        return channel == null && failure == null ? Optional.empty() : Optional.of(warning());
     }
 
     /** What an operator should not forget, in one line. */
@@ -182,7 +192,9 @@ public final class KeyLog implements SessionListener, Service {
             Thread.currentThread().interrupt();
         }
         try {
-            channel.close();
+            if (channel != null) {
+                channel.close();
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

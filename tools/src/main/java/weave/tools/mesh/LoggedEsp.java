@@ -84,6 +84,11 @@ public final class LoggedEsp implements EspKernel {
     }
 
     @Override
+    public void dropPredecessor(InetAddress remoteIp) {
+        kernel.dropPredecessor(remoteIp);
+    }
+
+    @Override
     public void look() {
         kernel.look();
     }

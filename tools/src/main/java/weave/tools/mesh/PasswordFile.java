@@ -26,7 +26,7 @@ import weave.tools.support.FileTrouble;
  * The content of {@code --password-file}. A file is text with one password per line. A directory,
  * such as a mounted Kubernetes Secret, has one byte-exact password per file.
  *
- * @param passwords at least one
+ * @param passwords at least one, except on a member
  * @param isExposed whether every local user can read a password
  */
 public record PasswordFile(List<Password> passwords, boolean isExposed) {
@@ -38,12 +38,13 @@ public record PasswordFile(List<Password> passwords, boolean isExposed) {
     /**
      * Reads a file or a directory.
      *
+     * @param isMember whether the host has a certificate, and so needs no password
      * @throws IOException with one line that names the path and the cause, and never a password
      */
-    public static PasswordFile read(Path path) throws IOException {
+    public static PasswordFile read(Path path, boolean isMember) throws IOException {
         try {
             PasswordFile file = Files.isDirectory(path) ? ofDirectory(path) : ofLines(path);
-            if (file.passwords.isEmpty()) {
+            if (file.passwords.isEmpty() && !isMember) {
                 throw refusal(path, "contains no password");
             }
             if (file.passwords.size() > Keyring.PASSWORDS_MAX) {

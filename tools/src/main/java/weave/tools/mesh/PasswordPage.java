@@ -3,7 +3,10 @@ package weave.tools.mesh;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import weave.core.peer.PeerName;
 import weave.gossip.mesh.KeyringStatus;
 import weave.gossip.mesh.KeyringStatus.Neighbour;
 
@@ -11,24 +14,33 @@ import weave.gossip.mesh.KeyringStatus.Neighbour;
 public final class PasswordPage {
     private PasswordPage() {}
 
-    /** A table of the passwords, one of the connected peers, and what the tables leave out. */
-    public static String of(KeyringStatus status) {
-        if (status.labels().isEmpty()) {
+    /**
+     * A table of the passwords, one of the connected peers, and what the tables leave out.
+     *
+     * @param members the connected members, which need no password; empty if this host is none
+     */
+    public static String of(KeyringStatus status, Optional<Set<PeerName>> members) {
+        if (status.labels().isEmpty() && members.isEmpty()) {
             return "No password: traffic between hosts is not encrypted.\n";
         }
         List<Neighbour> peers =
                 status.neighbours().stream()
                         .sorted(Comparator.comparing(PasswordPage::nickname))
                         .toList();
-        String page = passwords(status.labels(), peers);
+        Set<PeerName> certified = members.orElse(Set.of());
+        String page =
+                status.labels().isEmpty()
+                        ? "No password: members are admitted by their certificates.\n"
+                        : passwords(status.labels(), peers, certified);
         if (!peers.isEmpty()) {
-            page += "\n" + peers(peers);
+            page += "\n" + peers(peers, certified);
         }
         String notes = notes(status);
         return notes.isEmpty() ? page : page + "\n" + notes;
     }
 
-    private static String passwords(List<String> labels, List<Neighbour> peers) {
+    private static String passwords(
+            List<String> labels, List<Neighbour> peers, Set<PeerName> members) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("PASSWORD", "KNOWN BY", "NEEDED BY"));
         for (String label : labels) {
@@ -36,6 +48,7 @@ public final class PasswordPage {
             String needed =
                     peers.stream()
                             .filter(peer -> peer.labels().equals(List.of(label)))
+                            .filter(peer -> !members.contains(peer.name()))
                             .map(PasswordPage::nickname)
                             .collect(Collectors.joining(", "));
             rows.add(
@@ -47,22 +60,20 @@ public final class PasswordPage {
         return table(rows);
     }
 
-    private static String peers(List<Neighbour> peers) {
+    private static String peers(List<Neighbour> peers, Set<PeerName> members) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("PEER", "KEY EXCHANGE", "PASSWORDS"));
         for (Neighbour peer : peers) {
             String name = peer.name() + "(" + nickname(peer) + ")";
-            if (peer.labels().isEmpty()) {
-                rows.add(List.of(name, "unencrypted", "-"));
+            String exchange = peer.hybrid() ? "x25519+ml-kem-768" : "x25519";
+            String labels = peer.labels().isEmpty() ? "-" : String.join(", ", peer.labels());
+            if (members.contains(peer.name())) {
+                rows.add(List.of(name, exchange, labels + " (member)"));
+            } else if (peer.labels().isEmpty()) {
+                rows.add(List.of(name, "unencrypted", labels));
             } else {
-                rows.add(
-                        List.of(
-                                name,
-                                peer.hybrid() ? "x25519+ml-kem-768" : "x25519",
-                                String.join(", ", peer.labels())
-                                        + (peer.sendsProofs()
-                                                ? ""
-                                                : " (changes by restart only)")));
+                String note = peer.sendsProofs() ? "" : " (changes by restart only)";
+                rows.add(List.of(name, exchange, labels + note));
             }
         }
         return table(rows);
@@ -71,7 +82,8 @@ public final class PasswordPage {
     private static String notes(KeyringStatus status) {
         String notes = "";
         if (status.acceptsUnencrypted()) {
-            notes += "Encryption transition: peers without a password are accepted.\n";
+            String lacking = status.labels().isEmpty() ? "certificate" : "password";
+            notes += "Encryption transition: peers without a " + lacking + " are accepted.\n";
         }
         if (status.indirectPeers() > 0) {
             notes +=

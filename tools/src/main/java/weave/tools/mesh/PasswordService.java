@@ -6,11 +6,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import weave.core.peer.PeerName;
 import weave.gossip.crypto.Keyring;
 import weave.gossip.crypto.Password;
+import weave.gossip.membership.MeshMembership;
 import weave.gossip.mesh.MeshRouter;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
@@ -36,22 +40,24 @@ public final class PasswordService implements Service {
      */
     public PasswordService(NodeConfig config) {
         isTransition = config.passwords().isTransition();
-        watch = config.passwords().file().map(PasswordService::open);
+        watch = config.passwords().file().map(path -> open(path, config.identity().isInUse()));
         initial =
                 watch.map(file -> file.current().passwords())
                         .orElseGet(() -> Keyring.of(config.password()).passwords());
     }
 
-    private static PasswordWatch open(Path path) {
+    private static PasswordWatch open(Path path, boolean isMember) {
         try {
-            return new PasswordWatch(path);
+            return new PasswordWatch(path, isMember);
         } catch (IOException e) {
             String hint =
-                    e.getCause() instanceof NoSuchFileException
-                            ? "; copy it from another host, or for a new mesh run: weave password"
-                                    + " generate"
-                            : "";
-            throw new HostException("--password-file: " + e.getMessage() + hint, e);
+                    isMember
+                            ? "; a member that needs no password has an empty file, or no such flag"
+                            : "; copy it from another host, or for a new mesh run: weave password"
+                                    + " generate";
+            boolean isMissing = e.getCause() instanceof NoSuchFileException;
+            throw new HostException(
+                    "--password-file: " + e.getMessage() + (isMissing ? hint : ""), e);
         }
     }
 
@@ -60,6 +66,12 @@ public final class PasswordService implements Service {
         mesh = router;
         use(initial);
         watch.ifPresent(file -> file.onChange(next -> loop.execute(() -> use(next))));
+        watch.ifPresent(file -> mesh.membership().onChange(file::becameMember));
+    }
+
+    /** Whether any password is in use. On the control loop. */
+    public boolean hasAny() {
+        return !current.isEmpty();
     }
 
     private void use(List<Password> passwords) {
@@ -91,9 +103,20 @@ public final class PasswordService implements Service {
                 "/password",
                 request -> {
                     request.expect();
-                    String page = PasswordPage.of(mesh.keyringStatus());
+                    String page = PasswordPage.of(mesh.keyringStatus(), members());
                     return CompletableFuture.completedStage(Response.text(Response.OK, page));
                 });
+    }
+
+    /** The connected members; empty if this host is none itself. */
+    private Optional<Set<PeerName>> members() {
+        return mesh.membership()
+                .current()
+                .map(_ ->
+                        mesh.membership().neighbours().stream()
+                                .filter(peer -> peer.key().isPresent())
+                                .map(MeshMembership.Neighbour::name)
+                                .collect(Collectors.toSet()));
     }
 
     @Override
@@ -129,17 +152,27 @@ public final class PasswordService implements Service {
 
     private Finding transition() {
         long unencrypted =
-                mesh.keyringStatus().neighbours().stream()
-                        .filter(peer -> peer.labels().isEmpty())
-                        .count();
+                mesh.membership().neighbours().stream().filter(peer -> !peer.isEncrypted()).count();
+        String lacking = hasAny() ? "password" : "certificate";
         return Finding.warn(
                 "EncryptionTransition",
                 "encryption",
-                "peers without a password are accepted; unencrypted connections: " + unencrypted,
-                unencrypted == 0
-                        ? "when every host has the password, remove --encryption-transition"
-                        : "give the password to the peers that `weave password status` shows as"
-                                + " unencrypted");
+                "peers without a %s are accepted; unencrypted connections: %d"
+                        .formatted(lacking, unencrypted),
+                transitionRemedy(unencrypted == 0));
+    }
+
+    private String transitionRemedy(boolean areAllEncrypted) {
+        if (!mesh.isEncrypted()) {
+            return "run weave invite on the first host, and weave join on each other";
+        }
+        if (areAllEncrypted) {
+            return "when every host "
+                    + (hasAny() ? "has the password" : "is a member")
+                    + ", remove --encryption-transition";
+        }
+        return (hasAny() ? "give the password to" : "run weave join on")
+                + " the peers that `weave password status` shows as unencrypted";
     }
 
     @Override

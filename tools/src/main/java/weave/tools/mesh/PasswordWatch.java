@@ -27,6 +27,7 @@ public final class PasswordWatch implements AutoCloseable {
     private Consumer<List<Password>> listener = _ -> {};
     private volatile PasswordFile current;
     private volatile String failure;
+    private volatile boolean isMember;
     private Reading previous;
 
     /** The result of one poll; one of the two is {@code null}. */
@@ -37,15 +38,21 @@ public final class PasswordWatch implements AutoCloseable {
      *
      * @throws IOException if it is unusable
      */
-    public PasswordWatch(Path path) throws IOException {
+    public PasswordWatch(Path path, boolean isMember) throws IOException {
+        this.isMember = isMember;
         this.path = path;
-        this.current = PasswordFile.read(path);
+        this.current = PasswordFile.read(path, isMember);
         log(current.passwords());
     }
 
     /** Sets the listener for each new list, which is called on the polling thread. */
     public void onChange(Consumer<List<Password>> value) {
         listener = value;
+    }
+
+    /** Accepts a file without passwords from now on. */
+    void becameMember() {
+        isMember = true;
     }
 
     /** Starts polling. */
@@ -90,7 +97,7 @@ public final class PasswordWatch implements AutoCloseable {
 
     private Reading read() {
         try {
-            return new Reading(PasswordFile.read(path), null);
+            return new Reading(PasswordFile.read(path, isMember), null);
         } catch (IOException e) {
             return new Reading(null, e.getMessage());
         }

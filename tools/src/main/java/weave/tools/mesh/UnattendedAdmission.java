@@ -19,11 +19,12 @@ import weave.gossip.mesh.Cancellable;
 import weave.gossip.mesh.ControlLoop;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.store.StateStore;
+import weave.tools.daemon.Revocations;
 
 /**
- * Decides which unattended peers this host keeps forwarding to: those that still share a password
- * with it. A suspended peer is probed, and resumed, only while it also owns address ranges. Used on
- * the control loop.
+ * Decides which unattended peers this host keeps forwarding to: members, and those that still share
+ * a password with it. A suspended peer is probed, and resumed, only while it also owns address
+ * ranges. Used on the control loop.
  */
 public final class UnattendedAdmission {
     /** By then the kernel has dropped every peer that a removed password had admitted. */
@@ -59,6 +60,7 @@ public final class UnattendedAdmission {
         this.history = new PasswordHistory(store);
         mesh.unattended().expectProbeResults();
         loop.execute(() -> passwords.follow(this::passwordsChanged));
+        Revocations.follow(mesh.membership(), datapath::dropUnnamed);
         datapath.onLostPeers(peers -> loop.execute(() -> decide(peers)));
     }
 
@@ -140,6 +142,12 @@ public final class UnattendedAdmission {
 
     /** Which passwords a peer has is known only if it was connected to this process. */
     private boolean isAdmitted(PeerName peer) {
-        return mesh.wasNeighbour(peer) ? mesh.sharesPassword(peer) : !history.isAnyRemoved();
+        return mesh.wasNeighbour(peer)
+                ? mesh.sharesPassword(peer)
+                : !history.isAnyRemoved() || isMember(peer);
+    }
+
+    private boolean isMember(PeerName peer) {
+        return mesh.membership().current().flatMap(own -> own.roster().holderOf(peer)).isPresent();
     }
 }

@@ -18,8 +18,8 @@ import weave.tools.workload.WorkloadRegistry;
 
 /**
  * Leaves the tables of a predecessor that saved no workloads in force, by not being ready, until
- * the peers have sent theirs. A change of the policies or of the local workloads ends that at once,
- * because only new tables can apply it.
+ * the peers have sent theirs. A revocation, or a change of the policies or of the local workloads,
+ * ends that at once, because only new tables can apply it.
  */
 final class InheritedTables implements PolicySource {
     /** An older peer behind a Weave Net relay is heard with its periodic gossip, every 30 s. */
@@ -81,6 +81,12 @@ final class InheritedTables implements PolicySource {
     public void begin(Scheduler scheduler, Runnable changed) {
         LOG.log(Level.INFO, "Keeping the enforced policies until the other hosts have reported");
         checkLater(loop.nanoTime(), false, changed);
+        loop.execute(() -> peers.onRevocation(() -> release(changed)));
+    }
+
+    private void release(Runnable changed) {
+        isReleased = true;
+        changed.run();
     }
 
     private void checkLater(long beganNanos, boolean hadAllReported, Runnable changed) {
@@ -91,8 +97,7 @@ final class InheritedTables implements PolicySource {
                     Duration limit = peers.isAlone() ? WAIT_ALONE_MAX : WAIT_MAX;
                     if ((hadAllReported && haveAllReported)
                             || loop.nanoTime() - beganNanos >= limit.toNanos()) {
-                        isReleased = true;
-                        changed.run();
+                        release(changed);
                     } else if (!isReleased) {
                         checkLater(beganNanos, haveAllReported, changed);
                     }

@@ -40,6 +40,7 @@ final class MeshSource implements PolicySource {
     private final Optional<PolicySource> cluster;
     private final Supplier<List<Node>> nodes;
     private final SavedWorkloads file;
+    private final RemoteHosts peers;
 
     // Guarded by this.
     private final RetainedWorkloads retention;
@@ -78,7 +79,8 @@ final class MeshSource implements PolicySource {
         this.cluster = cluster;
         this.nodes = memory.nodes();
         this.file = memory.file();
-        this.retention = new RetainedWorkloads(memory.peers(), memory.saved(), loop.nanoTime());
+        this.peers = memory.peers();
+        this.retention = new RetainedWorkloads(peers, memory.saved(), loop.nanoTime());
         publish(List.of());
     }
 
@@ -100,7 +102,10 @@ final class MeshSource implements PolicySource {
                         }
                     }
                 });
-        loop.execute(() -> update(changed));
+        loop.execute(() -> {
+            peers.onRevocation(() -> update(changed));
+            update(changed);
+        });
     }
 
     private void update(Runnable changed) {

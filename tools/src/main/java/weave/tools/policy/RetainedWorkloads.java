@@ -24,7 +24,7 @@ import weave.tools.workload.WorkloadSnapshot;
  *   it has left the directory     for the grace period, as its daemon may be restarting
  * </pre>
  *
- * All end when any workload is known to have one of its addresses.
+ * All end when any workload is known to have one of its addresses, or when its host is revoked.
  */
 final class RetainedWorkloads {
     static final Duration GRACE = Duration.ofSeconds(60);
@@ -50,7 +50,7 @@ final class RetainedWorkloads {
         for (SavedWorkloads.Entry one : saved) {
             long confirmed = nowNanos - one.age().toNanos();
             long expiry = (one.hasVanished() ? confirmed : nowNanos) + GRACE.toNanos();
-            if (expiry - nowNanos > 0) {
+            if (expiry - nowNanos > 0 && !hosts.isRevoked(host(one.workload()))) {
                 Cause cause = one.hasVanished() ? Cause.VANISHED : Cause.SAVED;
                 kept.put(one.workload(), new Kept(confirmed, expiry, cause));
             }
@@ -80,6 +80,7 @@ final class RetainedWorkloads {
             replaced.add(new Key(host(one), one.id()));
         }
         int before = kept.size();
+        kept.keySet().removeIf(one -> hosts.isRevoked(host(one)));
         kept.keySet().removeIf(one -> addresses(one).stream().anyMatch(taken::contains));
         kept.entrySet()
                 .removeIf(one ->

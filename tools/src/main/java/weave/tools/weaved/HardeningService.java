@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
@@ -24,30 +25,35 @@ final class HardeningService implements Service {
     private final NodeConfig config;
     private final Deployment deployment;
     private final PolicySettings policy;
+    private final Secrets secrets;
+
+    /** What protects the mesh at present, which changes with membership and the password file. */
+    record Secrets(BooleanSupplier isEncrypted, BooleanSupplier hasPassword) {}
 
     /** Where the operator sets the daemon's flags and password. */
     private enum Deployment {
         HOST(
                 "add the line %s to /etc/weave/weaved.conf and restart weaved",
-                "run weave password generate once, store the password in /etc/weave/passwords"
-                        + " (mode 600) on every host, add the line"
-                        + " --password-file=/etc/weave/passwords to /etc/weave/weaved.conf and"
-                        + " restart weaved"),
+                "run weave invite on one host, and the command that it prints on the next",
+                "members"),
         KUBERNETES(
                 "add %s to EXTRA_ARGS of the DaemonSet weave-net",
                 "store the output of weave password generate in the Secret weave-passwd, key"
-                        + " weave-passwd, and restart the DaemonSet weave-net"),
+                        + " weave-passwd, and restart the DaemonSet weave-net",
+                "passwords"),
         DOCKER_PLUGIN(
                 "add %s to the plugin's EXTRA_ARGS with docker plugin set",
                 "run weave password generate once, and set the plugin's WEAVE_PASSWORD to that"
-                        + " password on every host");
+                        + " password on every host",
+                "passwords");
 
         private final String flagRemedy;
-        private final String passwordRemedy;
+        private final String encryptionRemedy;
 
-        Deployment(String flagRemedy, String passwordRemedy) {
+        Deployment(String flagRemedy, String encryptionRemedy, String page) {
             this.flagRemedy = flagRemedy;
-            this.passwordRemedy = passwordRemedy;
+            this.encryptionRemedy =
+                    encryptionRemedy + "; for a running mesh see docs/operating/" + page + ".md";
         }
 
         static Deployment of(NodeConfig config, Optional<PluginSettings> plugin) {
@@ -58,7 +64,12 @@ final class HardeningService implements Service {
         }
     }
 
-    HardeningService(NodeConfig config, Optional<PluginSettings> plugin, PolicySettings policy) {
+    HardeningService(
+            NodeConfig config,
+            Optional<PluginSettings> plugin,
+            PolicySettings policy,
+            Secrets secrets) {
+        this.secrets = secrets;
         this.config = config;
         this.policy = policy;
         this.deployment = Deployment.of(config, plugin);
@@ -66,8 +77,11 @@ final class HardeningService implements Service {
 
     /** Also logs a missing password. The other settings are less urgent and stay out of the log. */
     static HardeningService of(
-            NodeConfig config, Optional<PluginSettings> plugin, PolicySettings policy) {
-        HardeningService hardening = new HardeningService(config, plugin, policy);
+            NodeConfig config,
+            Optional<PluginSettings> plugin,
+            PolicySettings policy,
+            Secrets secrets) {
+        HardeningService hardening = new HardeningService(config, plugin, policy, secrets);
         if (!config.isEncrypted()) {
             Finding finding = hardening.noPassword();
             LOG.log(Level.WARNING, finding.message() + ": " + finding.remedy());
@@ -83,7 +97,8 @@ final class HardeningService implements Service {
     @Override
     public List<Finding> findings() {
         List<Finding> open = new ArrayList<>();
-        if (config.isPasswordEmpty()) {
+        boolean isEncrypted = secrets.isEncrypted().getAsBoolean();
+        if (config.isPasswordEmpty() && !isEncrypted) {
             open.add(
                     Finding.warn(
                             "PasswordEmpty",
@@ -92,9 +107,9 @@ final class HardeningService implements Service {
                                     + " nothing",
                             "set the password, or remove the empty setting"));
         }
-        if (!config.isEncrypted()) {
+        if (!isEncrypted) {
             open.add(noPassword());
-        } else if (config.minProtocolVersion() == 1) {
+        } else if (config.minProtocolVersion() == 1 && secrets.hasPassword().getAsBoolean()) {
             open.add(
                     missingFlag(
                             "ProtocolVersion1Allowed",
@@ -111,7 +126,7 @@ final class HardeningService implements Service {
                     missingFlag(
                             "ContainerPeersAllowed",
                             "--refuse-container-peers",
-                            config.isEncrypted()
+                            isEncrypted
                                     ? "containers can reach this host's mesh and tunnel ports"
                                     : "containers can join the mesh through this host"));
         }
@@ -131,7 +146,7 @@ final class HardeningService implements Service {
                 "NoPassword",
                 "--password-file",
                 "no password is set, so traffic is unencrypted and any host can join the mesh",
-                deployment.passwordRemedy + "; for a running mesh see docs/operating/passwords.md");
+                deployment.encryptionRemedy);
     }
 
     private Finding controlApiOpen(HttpAddress.Tcp tcp) {

@@ -17,6 +17,7 @@ import weave.gossip.ipam.Cidr;
 import weave.gossip.mesh.ControlLoop;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.topology.Peer;
+import weave.tools.daemon.Revocations;
 import weave.tools.daemon.Service;
 import weave.tools.workload.Workload.Interface;
 import weave.tools.workload.Workload.Source;
@@ -94,6 +95,16 @@ public final class DirectoryService implements Service, WorkloadListener {
             @Override
             public boolean isUnattended(PeerName peer) {
                 return mesh.unattended().mayBeUnattended(peer);
+            }
+
+            @Override
+            public boolean isRevoked(PeerName peer) {
+                return mesh.membership().isRevoked(peer);
+            }
+
+            @Override
+            public void onRevocation(Runnable listener) {
+                Revocations.follow(mesh.membership(), listener);
             }
 
             @Override

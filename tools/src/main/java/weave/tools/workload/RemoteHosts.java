@@ -10,6 +10,12 @@ public interface RemoteHosts {
     /** Whether the peer forwards without its daemon, or may do so behind a network outage. */
     boolean isUnattended(PeerName peer);
 
+    /** Whether the peer's certificate is revoked. */
+    boolean isRevoked(PeerName peer);
+
+    /** Adds a listener for further revocations. */
+    void onRevocation(Runnable listener);
+
     /** Whether the mesh has no other peer. */
     boolean isAlone();
 

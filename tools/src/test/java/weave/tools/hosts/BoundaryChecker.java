@@ -2,6 +2,7 @@ package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -10,9 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import weave.tools.hosts.BoundaryModel.Admission;
 import weave.tools.hosts.BoundaryModel.Case;
 import weave.tools.hosts.BoundaryModel.Daemon;
-import weave.tools.hosts.BoundaryModel.Password;
 import weave.tools.hosts.BoundaryModel.Receiver;
 import weave.tools.hosts.BoundaryModel.State;
 import weave.tools.hosts.BoundaryModel.Verdict;
@@ -66,41 +67,71 @@ final class BoundaryChecker {
             throws Exception {
         try (BoundaryLab lab = new BoundaryLab(hosts, datapath, hasStreams)) {
             BoundaryChecker checker = new BoundaryChecker(lab, cases);
-            for (Password password : Password.values()) {
+            for (Admission admission :
+                    List.of(Admission.OPEN, Admission.PASSWORD, Admission.PASSWORD_AND_TRUST)) {
                 boolean isFast =
-                        !datapath.equals("sleeve") && (password != Password.SET || lab.hasEsp());
-                checker.checkStates(password, isFast);
+                        !datapath.equals("sleeve")
+                                && (admission != Admission.PASSWORD || lab.hasEsp());
+                checker.checkStates(admission, isFast);
                 lab.host.terminate();
                 lab.peer.terminate();
             }
+            checker.checkMembers(!datapath.equals("sleeve"));
             checker.report();
         }
     }
 
-    private void checkStates(Password password, boolean isFast) throws Exception {
+    private void checkStates(Admission admission, boolean isFast) throws Exception {
         String overlay = isFast ? "fastdp" : "sleeve";
-        lab.launch(lab.host, password);
-        lab.launch(lab.peer, password);
-        lab.awaitCarriedBy(overlay);
-        if (password == Password.NONE) {
+        launchBoth(admission, isFast);
+        if (admission == Admission.OPEN) {
             lab.populate();
         }
         for (boolean hasNetfilter : List.of(false, true)) {
             lab.setBridgeNetfilter(hasNetfilter);
             // Each password and each setting of netfilter occurs with and without tiers.
-            boolean hasTiers = hasNetfilter != (password == Password.SET);
+            boolean hasTiers = hasNetfilter != (admission == Admission.PASSWORD);
             lab.setTiers(hasTiers);
-            try (BulkStreams _ = lab.startStreams(password, isFast)) {
-                send(new State(Daemon.RUNNING, hasNetfilter, password, isFast, hasTiers));
+            try (BulkStreams _ = lab.startStreams(admission, isFast)) {
+                send(new State(Daemon.RUNNING, hasNetfilter, admission, isFast, hasTiers));
                 lab.host.kill();
-                send(new State(Daemon.ABSENT, hasNetfilter, password, isFast, hasTiers));
+                send(new State(Daemon.ABSENT, hasNetfilter, admission, isFast, hasTiers));
             }
-            State starting = new State(Daemon.STARTING, hasNetfilter, password, isFast, hasTiers);
+            State starting = new State(Daemon.STARTING, hasNetfilter, admission, isFast, hasTiers);
             List<Case> all = cases.apply(starting);
-            lab.launch(lab.host, password);
+            lab.launch(lab.host, admission);
             sendUntilStarted(starting, all, overlay);
             lab.awaitCarriedBy(overlay);
         }
+    }
+
+    /** Comes last, because the hosts keep their identities. */
+    private void checkMembers(boolean hasKernel) throws Exception {
+        boolean isFast = hasKernel && lab.hasEsp();
+        launchBoth(Admission.OPEN, hasKernel);
+        lab.setBridgeNetfilter(false);
+        lab.setTiers(false);
+        MemberHosts.join(lab.peer, MemberHosts.invite(lab.host));
+        lab.awaitCarriedBy(isFast ? "fastdp" : "sleeve");
+        sendWithAndWithoutDaemon(Admission.CERTIFICATES, isFast);
+        lab.peer.terminate();
+
+        launchBoth(Admission.PEER_REVOKED, hasKernel);
+        lab.peer.kill();
+        MemberHosts.revoke(lab.host, lab.peer);
+        sendWithAndWithoutDaemon(Admission.PEER_REVOKED, hasKernel);
+    }
+
+    private void launchBoth(Admission admission, boolean isFast) throws IOException {
+        lab.launch(lab.host, admission);
+        lab.launch(lab.peer, admission);
+        lab.awaitCarriedBy(isFast ? "fastdp" : "sleeve");
+    }
+
+    private void sendWithAndWithoutDaemon(Admission admission, boolean isFast) {
+        send(new State(Daemon.RUNNING, false, admission, isFast, false));
+        lab.host.kill();
+        send(new State(Daemon.ABSENT, false, admission, isFast, false));
     }
 
     private void send(State state) {

@@ -13,9 +13,9 @@ import weave.testkit.Alone;
 import weave.testkit.Privileged;
 import weave.testkit.Seed;
 import weave.testkit.Soak;
+import weave.tools.hosts.BoundaryModel.Admission;
 import weave.tools.hosts.BoundaryModel.Case;
 import weave.tools.hosts.BoundaryModel.Daemon;
-import weave.tools.hosts.BoundaryModel.Password;
 import weave.tools.hosts.BoundaryModel.Route;
 import weave.tools.hosts.BoundaryPacket.Payload;
 
@@ -49,7 +49,7 @@ class BoundaryIT {
                 lab,
                 "vxlan",
                 state ->
-                        state.daemon() == Daemon.RUNNING && state.password() == Password.NONE
+                        state.daemon() == Daemon.RUNNING && state.admission() == Admission.OPEN
                                 ? all
                                 : BoundaryModel.pairwise(all, 0, random));
     }

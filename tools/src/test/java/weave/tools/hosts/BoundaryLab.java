@@ -22,8 +22,8 @@ import weave.testkit.NetworkNamespace;
 import weave.tools.domains.DnsMessages;
 import weave.tools.domains.DomainClient;
 import weave.tools.domains.MockResolver;
+import weave.tools.hosts.BoundaryModel.Admission;
 import weave.tools.hosts.BoundaryModel.Case;
-import weave.tools.hosts.BoundaryModel.Password;
 import weave.tools.hosts.BoundaryModel.Receiver;
 import weave.tools.hosts.BoundaryModel.Sender;
 import weave.tools.hosts.BoundaryModel.Wrapper;
@@ -105,7 +105,7 @@ final class BoundaryLab implements AutoCloseable {
     }
 
     /** Starts the daemon of {@link #host} or {@link #peer}, and does not wait for it. */
-    void launch(Host which, Password password) {
+    void launch(Host which, Admission admission) {
         List<String> all = new ArrayList<>(flags);
         all.add("--name=" + which.peerName());
         all.add(which.equals(host) ? "--policy=" + policies : "--peers=" + host.address());
@@ -113,10 +113,10 @@ final class BoundaryLab implements AutoCloseable {
         if (hasStreams) {
             all.add(BigTcpHosts.FLAG);
         }
-        if (password != Password.NONE) {
+        if (admission == Admission.PASSWORD || admission == Admission.PASSWORD_AND_TRUST) {
             all.add("--password=only-the-two-hosts-know-it");
         }
-        if (password == Password.SET_AND_TRUSTED) {
+        if (admission == Admission.PASSWORD_AND_TRUST || admission == Admission.PEER_REVOKED) {
             all.add("--trusted-subnets=" + Lab.address(0, 0) + "/24");
         }
         which.launch(all.toArray(String[]::new));
@@ -276,12 +276,13 @@ final class BoundaryLab implements AutoCloseable {
     }
 
     /** Starts streams from the peer, and waits for their lanes or big packets. */
-    BulkStreams startStreams(Password password, boolean isFast) throws Exception {
+    BulkStreams startStreams(Admission admission, boolean isFast) throws Exception {
         if (!hasStreams) {
             return BulkStreams.none();
         }
         streamSource.awaitReaches(streamSink, Host.SOON);
-        boolean isBig = isFast && password != Password.SET && BigTcpHosts.hasVxlanSupport(peer);
+        boolean isBig =
+                isFast && admission != Admission.PASSWORD && BigTcpHosts.hasVxlanSupport(peer);
         if (isBig) {
             // A socket caches its interface's limit.
             BigTcpHosts.awaitStatus(peer, "BIG TCP: on");

@@ -70,12 +70,18 @@ final class BoundaryModel {
         STARTING
     }
 
-    enum Password {
-        NONE,
-        SET,
+    enum Admission {
+        OPEN,
+        PASSWORD,
 
-        /** Set, and the underlay with the stranger is a trusted subnet. */
-        SET_AND_TRUSTED
+        /** A password, and the underlay with the stranger is a trusted subnet. */
+        PASSWORD_AND_TRUST,
+
+        /** The daemons have started unencrypted, and become members while running. */
+        CERTIFICATES,
+
+        /** Members in a trusted subnet, of which the peer is revoked while it has no daemon. */
+        PEER_REVOKED
     }
 
     enum Verdict {
@@ -91,7 +97,7 @@ final class BoundaryModel {
     record State(
             Daemon daemon,
             boolean hasBridgeNetfilter,
-            Password password,
+            Admission admission,
             boolean isFast,
             boolean hasTiers) {}
 
@@ -187,7 +193,7 @@ final class BoundaryModel {
     static Verdict verdict(State state, Case one, Receiver receiver) {
         Sender sender = one.route.sender;
         boolean isWrapped = one.route.wrapper != Wrapper.NONE;
-        if (isWrapped && (state.password != Password.NONE || sender != Sender.STRANGER)) {
+        if (isWrapped && (state.admission != Admission.OPEN || sender != Sender.STRANGER)) {
             return Verdict.BLOCKED;
         }
         boolean isRestricted = state.hasTiers && sender == Sender.NAMED;
@@ -201,6 +207,9 @@ final class BoundaryModel {
             return Verdict.BLOCKED;
         }
         boolean needsDaemon = isAsFriend || sender == Sender.REMOTE || sender == Sender.PEER_HOST;
+        if (needsDaemon && state.admission == Admission.PEER_REVOKED) {
+            return Verdict.BLOCKED;
+        }
         boolean isDeliverable =
                 switch (one.route.wrapper) {
                     case NONE, SLEEVE -> true;

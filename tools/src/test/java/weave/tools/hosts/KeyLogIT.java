@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Wireshark reads what two hosts say under a password, with the keys that one of them wrote. */
 @Privileged
@@ -35,6 +36,26 @@ class KeyLogIT {
         Path keys = one.folder().resolve("keys.log");
         one.start(PASSWORD, "--frame-cipher=" + cipher, "--key-log=" + keys);
         two.start(PASSWORD, "--peers=" + one.address());
+        assertDecrypted(one, two, capture, keys, "keyring");
+    }
+
+    @Soak
+    @Test
+    void shouldShowMembersTrafficWhenTheDaemonHasStartedUnencrypted() throws IOException {
+        Host one = lab.host("one");
+        Host two = lab.host("two");
+        lab.cable(one, two);
+        Path capture = Tshark.capture(one, "eth0");
+        Path keys = one.folder().resolve("keys.log");
+        one.start("--key-log=" + keys);
+        two.start();
+        assertFalse(Files.exists(keys));
+        MemberHosts.join(two, MemberHosts.invite(one));
+        assertDecrypted(one, two, capture, keys, "membership");
+    }
+
+    private void assertDecrypted(Host one, Host two, Path capture, Path keys, String message)
+            throws IOException {
         one.awaitConnectedTo(two);
         Container left = lab.attached(one);
         Container right = lab.attached(two);
@@ -53,7 +74,7 @@ class KeyLogIT {
         String said = read(capture, keys, "weave");
         assertTrue(said.contains("features of two"), said);
         assertTrue(said.contains("gossip topology from one"), said);
-        assertTrue(said.contains("keyring"), said);
+        assertTrue(said.contains(message), said);
         assertTrue(Files.readString(keys).contains("\nfeatures "));
         assertEquals("", read(capture, keys, "_ws.lua.error || weave.unreadable"));
         assertSecret(one, keys);

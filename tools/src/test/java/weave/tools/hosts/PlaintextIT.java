@@ -2,6 +2,7 @@ package weave.tools.hosts;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,15 +18,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.kernel.xfrm.XfrmTunnels;
 import weave.testkit.Await;
+import weave.testkit.InKernelLab;
 import weave.testkit.Privileged;
 import weave.testkit.Soak;
 
-/** A capture on the underlay finds no container traffic from a host that has a password. */
+/** A capture on the underlay finds no container traffic from a host that encrypts. */
 @Privileged
 class PlaintextIT {
     private static final String PASSWORD = "--password=wfvAwt7sj-and-some-more";
     private static final String BEFORE = "BEFOREPASSWORD";
     private static final String SECRET = "NEVERINCLEAR";
+    private static final int BLOCKS = 20;
+    private static final int PORT = 5000;
 
     @RegisterExtension final Lab lab = new Lab();
 
@@ -92,6 +96,88 @@ class PlaintextIT {
         restartWithoutTrust();
     }
 
+    @Soak
+    @ParameterizedTest
+    @ValueSource(strings = {"vxlan", "sleeve", "xdp"})
+    void shouldSendNoPlaintextWhenARunningDaemonBecomesAMember(String name) throws Exception {
+        becomeMembers(name, "sleeve");
+    }
+
+    @Soak
+    @InKernelLab
+    @Test
+    void shouldUseEspWhenARunningDaemonBecomesAMember() throws Exception {
+        becomeMembers("vxlan", "fastdp");
+    }
+
+    @Soak
+    @InKernelLab
+    @Test
+    void shouldUseEspWhenARunningDaemonWithOpenVswitchBecomesAMember() throws Exception {
+        becomeMembers("odp", "fastdp");
+    }
+
+    @Soak
+    @Test
+    void shouldKeepContainersConnectedWhenHostsJoinInTheTransition() throws Exception {
+        beginInClear("vxlan", "--encryption-transition");
+        try (SteadyStream stream = SteadyStream.between(sender, receiver)) {
+            String token = MemberHosts.invite(one);
+            one.awaitCarriedBy("fastdp", two);
+            stream.awaitMore(BLOCKS, Host.SOON);
+            assertTrue(one.get("/status").contains("unencrypted connections: 1"));
+
+            MemberHosts.join(two, token);
+            one.awaitConnection("established", "encrypted=true", Host.SOON);
+            ping(SECRET);
+            stream.awaitMore(BLOCKS, Host.SOON);
+            assertTrue(one.get("/status").contains("unencrypted connections: 0"));
+        }
+        assertNoSecret();
+    }
+
+    /** The neighbour has no daemon at the time, so its kernel goes on sending plaintext. */
+    private void becomeMembers(String name, String overlay) throws Exception {
+        beginInClear(name);
+        Container local = lab.attached(one);
+        pinNeighbour(receiver, sender);
+        two.kill();
+        try (SteadyStream stream = SteadyStream.between(sender, local)) {
+            String token = MemberHosts.invite(one);
+            ping(SECRET);
+            assertFalse(one.get("/status").contains("NoPassword"));
+            try (SteadyDatagrams inbound =
+                    new SteadyDatagrams(named(two, receiver), named(one, sender), PORT)) {
+                inbound.requireNoneArrived();
+                start(two);
+                one.awaitConnection("failed|retrying", "not a member", Host.SOON);
+                inbound.requireNoneArrived();
+
+                MemberHosts.join(two, token);
+                EspHosts.awaitEncrypted(overlay, List.of(one, two));
+                inbound.awaitArrivals();
+            }
+            stream.awaitMore(BLOCKS, Host.SOON);
+        }
+        one.kill();
+        if (name.equals("vxlan") && overlay.equals("fastdp")) {
+            two.awaitLog("peer " + one.peerName() + " forwards without its daemon", Host.SOON);
+        }
+        start(one);
+        sender.awaitReaches(receiver, Host.SOON);
+        assertNoSecret();
+    }
+
+    private static NamedContainer named(Host host, Container container) {
+        return new NamedContainer(host.nickname(), host, container.namespace(), container.ip());
+    }
+
+    /** Without it a sender would fall silent whenever ARP goes unanswered. */
+    private static void pinNeighbour(Container from, Container to) {
+        String mac = to.namespace().ip("-br link show ethwe").split(" +")[2];
+        from.namespace().ip("neigh replace " + to.ip() + " lladdr " + mac + " dev ethwe");
+    }
+
     private void restartWithoutTrust() throws Exception {
         one.kill();
         // As an ESP tunnel to a third host leaves it: the last run counts as encrypted.
@@ -153,15 +239,13 @@ class PlaintextIT {
         lab.network(Lab.ETHERNET_MTU, one, two);
         start(one, flags);
         start(two, flags);
-        if (name.equals("vxlan")) {
+        if (name.equals("vxlan") || name.equals("odp")) {
             one.awaitCarriedBy("fastdp", two);
         }
         sender = lab.attached(one);
         receiver = lab.attached(two);
         sender.awaitReaches(receiver, Host.SOON);
-        // Without it the sender would fall silent whenever ARP goes unanswered.
-        String mac = receiver.namespace().ip("-br link show ethwe").split(" +")[2];
-        sender.namespace().ip("neigh replace " + receiver.ip() + " lladdr " + mac + " dev ethwe");
+        pinNeighbour(sender, receiver);
         capture = lab.folder().resolve("underlay.pcap");
         // On the switch: frames sent through AF_XDP bypass a capture on their host.
         lab.namespaces().stream()

@@ -38,7 +38,7 @@ class PasswordFileTest {
                         ("\uFEFF" + clean.replace("\n", " \u00A0\r\n\t")).getBytes(UTF_8))) {
             assertEquals(
                     List.of("line 2=für dich", "line 4=new#1"),
-                    texts(PasswordFile.read(Files.write(file(), saved)).passwords()));
+                    texts(PasswordFile.read(Files.write(file(), saved), false).passwords()));
         }
     }
 
@@ -56,13 +56,30 @@ class PasswordFileTest {
 
         assertEquals(
                 List.of("weave-passwd= two\nlines\n", "next=#new"),
-                texts(PasswordFile.read(folder).passwords()));
+                texts(PasswordFile.read(folder, false).passwords()));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "\n", " \r\n", "# secret\n"})
     void shouldRefuseWhenThereIsNoPassword(String text) throws IOException {
         assertRefused("contains no password", Files.writeString(file(), text));
+    }
+
+    @Test
+    void shouldDropThePasswordsWhenAMembersFileIsEmptyButNotWhenItIsMissing() throws IOException {
+        try (PasswordWatch watch = new PasswordWatch(Files.writeString(file(), "old\n"), false)) {
+            watch.becameMember();
+            Files.delete(file());
+            watch.poll();
+            watch.poll();
+            assertEquals(List.of("line 1=old"), texts(watch.current().passwords()));
+
+            Files.writeString(file(), "# none\n");
+            watch.poll();
+            watch.poll();
+            assertEquals(List.of(), watch.current().passwords());
+            assertEquals(Optional.empty(), watch.failure());
+        }
     }
 
     @Test
@@ -100,13 +117,13 @@ class PasswordFileTest {
     private boolean isExposed(String ofFolder, String ofFile) throws IOException {
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString(ofFolder));
         Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString(ofFile));
-        return PasswordFile.read(file()).isExposed();
+        return PasswordFile.read(file(), false).isExposed();
     }
 
     @Test
     void shouldIgnoreAHalfWrittenFileWhenItChangesBeforeTheNextPoll() throws IOException {
         List<List<String>> changes = new ArrayList<>();
-        try (PasswordWatch watch = new PasswordWatch(Files.writeString(file(), "old\n"))) {
+        try (PasswordWatch watch = new PasswordWatch(Files.writeString(file(), "old\n"), false)) {
             watch.onChange(passwords -> changes.add(texts(passwords)));
             for (String content : List.of("", "ol", "old\nnew\n")) {
                 Files.writeString(file(), content);
@@ -121,7 +138,7 @@ class PasswordFileTest {
 
     @Test
     void shouldKeepThePasswordsWhileTheFileIsMissing() throws IOException {
-        try (PasswordWatch watch = new PasswordWatch(Files.writeString(file(), "old\n"))) {
+        try (PasswordWatch watch = new PasswordWatch(Files.writeString(file(), "old\n"), false)) {
             Files.delete(file());
             watch.poll();
             watch.poll();
@@ -140,7 +157,7 @@ class PasswordFileTest {
     }
 
     private static void assertRefused(String reason, Path path) {
-        IOException refusal = assertThrows(IOException.class, () -> PasswordFile.read(path));
+        IOException refusal = assertThrows(IOException.class, () -> PasswordFile.read(path, false));
         assertEquals(path + ": " + reason, refusal.getMessage());
     }
 

@@ -108,6 +108,24 @@ class MeshSourceTest {
         assertEquals(Set.of("default/db[10.32.0.2]"), known());
     }
 
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void shouldDropRetainedWorkloadsAtOnceWhenTheirHostIsRevoked(boolean areSaved) {
+        announce("c1", "web", "10.32.0.1");
+        if (areSaved) {
+            restartAfter(5);
+        } else {
+            gossip.withdraw("c1");
+        }
+        assertEquals(WEB, known());
+
+        gossip.revoke();
+
+        assertEquals(Set.of(), known());
+        loop.runSeconds(1);
+        assertEquals(Set.of(), restartAfter(1));
+    }
+
     @Test
     void shouldDropSavedWorkloadsAfterAMinuteWhenTheirPeerIsNotUnattended() {
         announce("c1", "web", "10.32.0.1");

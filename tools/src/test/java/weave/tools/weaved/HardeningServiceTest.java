@@ -22,7 +22,9 @@ class HardeningServiceTest {
         return new HardeningService(
                         config.node(),
                         config.of(PluginOptions.class),
-                        config.of(PolicyOptions.class))
+                        config.of(PolicyOptions.class),
+                        new HardeningService.Secrets(
+                                config.node()::isEncrypted, config.node()::isEncrypted))
                 .findings();
     }
 
@@ -56,8 +58,9 @@ class HardeningServiceTest {
     @ParameterizedTest
     @ValueSource(strings = {"--no-dns", "--min-protocol-version=1 --http-read-only=false"})
     void shouldReportNothingWhenTheLinesOfAllRemediesAreAdded(String initial) {
-        String flags = initial;
-        for (int step = 0; step < 4; step++) {
+        assertTrue(finding(initial, "NoPassword").remedy().startsWith("run weave invite"));
+        String flags = initial + " --password-file=/p";
+        for (int step = 0; step < 3; step++) {
             String remedy = findings(flags).getFirst().remedy();
             flags += remedy.replaceFirst(".*add the line( \\S+) to /etc/weave/weaved.conf.*", "$1");
         }

@@ -1,6 +1,7 @@
 package weave.tools.workload;
 
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,8 @@ public final class FakeGossip implements RemoteHosts {
     private boolean hasAnswered;
     private boolean isUnattended;
     private boolean isAlone;
+    private boolean isRevoked;
+    private final List<Runnable> revocationListeners = new ArrayList<>();
 
     public WorkloadRegistry registry() {
         return registry;
@@ -61,6 +64,21 @@ public final class FakeGossip implements RemoteHosts {
     @Override
     public boolean isUnattended(PeerName peer) {
         return isUnattended;
+    }
+
+    public void revoke() {
+        isRevoked = true;
+        revocationListeners.forEach(Runnable::run);
+    }
+
+    @Override
+    public boolean isRevoked(PeerName peer) {
+        return isRevoked;
+    }
+
+    @Override
+    public void onRevocation(Runnable listener) {
+        revocationListeners.add(listener);
     }
 
     @Override

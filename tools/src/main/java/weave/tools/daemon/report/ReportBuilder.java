@@ -2,6 +2,7 @@ package weave.tools.daemon.report;
 
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,6 @@ import weave.gossip.mesh.MeshStatus;
 /** Puts a report together from what the parts of the daemon tell of themselves. */
 public final class ReportBuilder {
     private static final String PROTOCOL = "weave";
-    private static final String PASSWORD = MeshStatus.PASSWORD_QUESTION;
 
     private ReportBuilder() {}
 
@@ -61,13 +61,14 @@ public final class ReportBuilder {
     private static List<Report.Connection> connections(MeshStatus mesh) {
         List<Report.Connection> all = new ArrayList<>();
         for (MeshStatus.Connection connection : mesh.connections()) {
-            boolean isDoubtful =
+            String question =
                     mesh.troubles().stream()
-                            .anyMatch(trouble ->
-                                    trouble.outbound()
-                                            && trouble.address().equals(connection.address())
-                                            && trouble.suspectsPassword());
-            all.add(connection(connection, isDoubtful ? PASSWORD : ""));
+                            .filter(MeshStatus.Trouble::outbound)
+                            .filter(trouble -> trouble.address().equals(connection.address()))
+                            .map(MeshStatus.Trouble::question)
+                            .max(Comparator.comparingInt(String::length))
+                            .orElse("");
+            all.add(connection(connection, question));
         }
         for (MeshStatus.Trouble trouble : mesh.troubles()) {
             if (!trouble.outbound()) {

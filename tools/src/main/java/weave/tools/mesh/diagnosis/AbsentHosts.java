@@ -29,6 +29,7 @@ public final class AbsentHosts {
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Predicate<PeerName> isReachable;
+    private final Predicate<PeerName> isRevoked;
     private final Supplier<List<IpamStatus.Entry>> ring;
     private final LongSupplier nanoTime;
     private final long startNanos;
@@ -45,16 +46,18 @@ public final class AbsentHosts {
     private record Loss(String nickName, long atNanos) {}
 
     /** An absent host. */
-    public record Host(PeerName name, String nickName, boolean ownsAddresses) {}
+    public record Host(PeerName name, String nickName, boolean ownsAddresses, boolean isRevoked) {}
 
     /**
      * @param ring the ring's entries; empty if there is no ring
      */
     public AbsentHosts(
             Predicate<PeerName> isReachable,
+            Predicate<PeerName> isRevoked,
             Supplier<List<IpamStatus.Entry>> ring,
             LongSupplier nanoTime) {
         this.isReachable = isReachable;
+        this.isRevoked = isRevoked;
         this.ring = ring;
         this.nanoTime = nanoTime;
         this.startNanos = nanoTime.getAsLong();
@@ -103,10 +106,16 @@ public final class AbsentHosts {
                 .findFirst();
     }
 
-    /** The nicknames of the absent hosts that this daemon has lost within the last hour. */
+    /**
+     * The nicknames of the hosts that this daemon has lost within the last hour, unless revoked.
+     */
     public List<String> recentlyLost() {
         var _ = update(nanoTime.getAsLong());
-        return losses.values().stream().map(Loss::nickName).distinct().toList();
+        return losses.keySet().stream()
+                .filter(isRevoked.negate())
+                .map(name -> losses.get(name).nickName())
+                .distinct()
+                .toList();
     }
 
     /** Ascending by name. */
@@ -117,12 +126,18 @@ public final class AbsentHosts {
         if (now - startNanos >= START_NANOS) {
             owners.forEach((name, nickName) -> {
                 if (!isReachable.test(name)) {
-                    absent.put(name, new Host(name, nickName, true));
+                    absent.put(name, new Host(name, nickName, true, isRevoked.test(name)));
                 }
             });
         }
         losses.forEach((name, loss) ->
-                absent.put(name, new Host(name, loss.nickName(), owners.containsKey(name))));
+                absent.put(
+                        name,
+                        new Host(
+                                name,
+                                loss.nickName(),
+                                owners.containsKey(name),
+                                isRevoked.test(name))));
         return List.copyOf(absent.values());
     }
 

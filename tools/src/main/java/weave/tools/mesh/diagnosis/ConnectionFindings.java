@@ -11,6 +11,7 @@ import weave.core.fastdp.FastMtu;
 import weave.core.fastdp.VxlanLayout;
 import weave.core.overlay.PathFault;
 import weave.core.peer.PeerName;
+import weave.gossip.membership.Refusal;
 import weave.gossip.mesh.AddressText;
 import weave.gossip.mesh.LiveConnection;
 import weave.gossip.mesh.MeshStatus;
@@ -77,14 +78,22 @@ final class ConnectionFindings {
 
     /** A target's address is a name for as long as the lookup fails. */
     private static Finding refused(MeshStatus.Trouble trouble) {
-        String remedy = "";
+        String remedy =
+                admission(trouble).map(one -> one + ", or weave forget the peer").orElse("");
         if (trouble.outbound() && isName(trouble.address())) {
             remedy = "add the name to DNS or /etc/hosts, or run weave forget " + trouble.peer();
-        } else if (trouble.suspectsPassword()) {
-            remedy = "give both hosts the same password, or weave forget the peer";
         }
         String message = trouble.address() + " failed: " + trouble.text();
         return Finding.warn(Reasons.PEER_NOT_CONNECTED, trouble.peer(), message, remedy);
+    }
+
+    /** How to admit a peer that has failed the handshake; empty for other troubles. */
+    static Optional<String> admission(MeshStatus.Trouble trouble) {
+        if (trouble.text().startsWith(MeshStatus.MEMBER_QUESTION)) {
+            return Optional.of("admit that host with weave invite and weave join");
+        }
+        return Optional.of("give both hosts the same password")
+                .filter(_ -> trouble.suspectsPassword());
     }
 
     private Optional<Finding> of(MeshStatus.Connection connection) {
@@ -101,17 +110,25 @@ final class ConnectionFindings {
                 Reasons.CONNECTION_FAILED,
                 address,
                 address + " " + target.state().text() + ": " + target.error(),
-                "is weaved running there?"
-                        + given(address)
-                                .map(one -> " weave forget " + one + " if it is gone")
-                                .orElse(""));
+                remedy(target.error(), given(address).map(one -> "weave forget " + one)));
+    }
+
+    private static String remedy(String error, Optional<String> forget) {
+        if (error.startsWith(Refusal.BY_PEER)) {
+            return "join again, with a new token of weave invite";
+        }
+        if (error.startsWith(Refusal.BY_THIS_HOST)) {
+            return "that host is no member any more" + forget.map(one -> ": " + one).orElse("");
+        }
+        return "is weaved running there?"
+                + forget.map(one -> " " + one + " if it is gone").orElse("");
     }
 
     /**
      * The argument by which {@code weave forget} removes a target; empty if only discovery leads
      * there. A target that was given by name can be forgotten by its address.
      */
-    private Optional<String> given(String address) {
+    Optional<String> given(String address) {
         for (String bare : List.of(host(address), "[" + host(address) + "]")) {
             if (port(address) == mesh.port() && targets.contains(bare)) {
                 return Optional.of(bare);

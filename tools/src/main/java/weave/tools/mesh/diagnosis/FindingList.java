@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import weave.core.peer.PeerName;
 import weave.gossip.mesh.AddressText;
 import weave.gossip.mesh.MeshStatus;
@@ -22,6 +21,9 @@ public final class FindingList {
     private static final Comparator<FindingReport> BY_URGENCY =
             Comparator.comparing((FindingReport finding) -> !finding.fails())
                     .thenComparing(FindingReport::advises);
+
+    /** Not that of lost hosts, which make the page rate the mesh as failing. */
+    private static final String REVOKED_AREA = "members";
 
     private FindingList() {}
 
@@ -69,10 +71,15 @@ public final class FindingList {
                         .ifPresent(addresses -> addresses.add(target.address()));
             }
         }
-        Set<PeerName> refused = refusedByPassword(mesh, peerAt);
+        Map<PeerName, String> refused = refusalRemedies(mesh, peerAt);
         for (AbsentHosts.Host host : absent) {
-            String remedy = remedy(refused.contains(host.name()), unattended.contains(host.name()));
-            all.add(unreachable(host, targets.get(host.name()), remedy));
+            List<String> addresses = targets.get(host.name());
+            if (host.isRevoked()) {
+                revoked(host, addresses, connections).ifPresent(all::add);
+            } else {
+                String start = remedy(unattended.contains(host.name()));
+                all.add(unreachable(host, addresses, refused.getOrDefault(host.name(), start)));
+            }
         }
         for (FindingReport finding : connections.list()) {
             boolean isExplained =
@@ -86,13 +93,15 @@ public final class FindingList {
         return List.copyOf(all);
     }
 
-    private static Set<PeerName> refusedByPassword(
+    private static Map<PeerName, String> refusalRemedies(
             MeshStatus mesh, Function<String, Optional<PeerName>> peerAt) {
-        return mesh.troubles().stream()
-                .filter(MeshStatus.Trouble::suspectsPassword)
-                .map(trouble -> listeningAddress(trouble, mesh.port()))
-                .flatMap(address -> peerAt.apply(address).stream())
-                .collect(Collectors.toSet());
+        Map<PeerName, String> remedies = new HashMap<>();
+        for (MeshStatus.Trouble trouble : mesh.troubles()) {
+            Optional<PeerName> peer = peerAt.apply(listeningAddress(trouble, mesh.port()));
+            ConnectionFindings.admission(trouble)
+                    .ifPresent(remedy -> peer.ifPresent(name -> remedies.put(name, remedy)));
+        }
+        return remedies;
     }
 
     /** A refused caller is known by its IP address alone. */
@@ -101,13 +110,37 @@ public final class FindingList {
         return caller == null ? trouble.address() : AddressText.of(caller, meshPort);
     }
 
-    private static String remedy(boolean isRefused, boolean isUnattended) {
-        if (isRefused) {
-            return "give both hosts the same password";
-        }
+    private static String remedy(boolean isUnattended) {
         return isUnattended
                 ? "start weaved there (its kernel still forwards, with frozen policies)"
                 : "start weaved there";
+    }
+
+    /** Empty if the host has left neither address ranges nor a direct peer behind. */
+    private static Optional<FindingReport> revoked(
+            AbsentHosts.Host host, List<String> targets, ConnectionFindings connections) {
+        String name = host.name().toString();
+        List<String> steps = new ArrayList<>();
+        targets.stream()
+                .flatMap(target -> connections.given(target).stream())
+                .forEach(given -> steps.add("weave forget " + given));
+        if (host.ownsAddresses()) {
+            steps.add("to reclaim its addresses: weave rmpeer " + name);
+        }
+        if (steps.isEmpty()) {
+            return Optional.empty();
+        }
+        Finding finding =
+                Finding.warn(
+                        Reasons.HOST_REVOKED,
+                        name,
+                        label(host) + " is revoked",
+                        String.join("; ", steps));
+        return Optional.of(FindingReport.of(REVOKED_AREA, finding, name, targets));
+    }
+
+    private static String label(AbsentHosts.Host host) {
+        return host.nickName().isBlank() ? host.name().toString() : host.nickName();
     }
 
     /** A warning: this host works, and {@code weave check} is to succeed on it. */
@@ -118,7 +151,7 @@ public final class FindingList {
                 Finding.warn(
                         Reasons.HOST_UNREACHABLE,
                         name,
-                        (host.nickName().isBlank() ? name : host.nickName()) + " is not reachable",
+                        label(host) + " is not reachable",
                         host.ownsAddresses()
                                 ? remedy
                                         + "; if the host was removed permanently: weave rmpeer "

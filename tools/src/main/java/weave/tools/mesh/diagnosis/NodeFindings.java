@@ -59,6 +59,7 @@ public final class NodeFindings {
         this.absent =
                 new AbsentHosts(
                         peer -> mesh.peers().find(peer).isPresent(),
+                        mesh.membership()::isRevoked,
                         () -> addresses.map(ipam -> ipam.get().entries()).orElse(List.of()),
                         loop::nanoTime);
         this.departures = new DepartureChannel(this::left);

@@ -24,6 +24,7 @@ import weave.gossip.mesh.MeshRouter;
 import weave.gossip.topology.ConnectionRecord;
 import weave.gossip.topology.Peer;
 import weave.kernel.link.Link;
+import weave.tools.daemon.Revocations;
 
 /**
  * Announces this host's addresses to the mesh, and reads what the mesh knows about the other hosts.
@@ -48,7 +49,7 @@ final class HostGossip {
      * Joins a mesh that is about to start.
      *
      * @param ipv6 maps the range in use, which may not be the configured one
-     * @param changed called when an announcement has changed; must not block
+     * @param changed called when an announcement has changed or a host is revoked; must not block
      */
     HostGossip(
             MeshRouter mesh,
@@ -66,6 +67,7 @@ final class HostGossip {
                         peer -> mesh.peers().find(peer).isPresent(),
                         () -> System.currentTimeMillis() / MILLIS_PER_SECOND);
         directory.join(mesh, CHANNEL);
+        Revocations.follow(mesh.membership(), changed);
         directory.onChange(() -> {
             announced = null;
             changed.run();
@@ -111,6 +113,10 @@ final class HostGossip {
     void announce(Entry entry) {
         directory.announce(entry);
         directory.beginAnswering();
+    }
+
+    Set<PeerName> revokedAmong(Set<PeerName> peers) {
+        return peers.stream().filter(mesh.membership()::isRevoked).collect(Collectors.toSet());
     }
 
     HostTable.Peers peers() {

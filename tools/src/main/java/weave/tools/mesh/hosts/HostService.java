@@ -88,7 +88,8 @@ public final class HostService implements Service {
             Set<AddressPrefix> finalAtBridge) {}
 
     /** Read in one task, so that a poll wakes the control loop only once. */
-    private record MeshView(Set<AddressPrefix> ownAddresses, List<Node> others) {}
+    private record MeshView(
+            Set<AddressPrefix> ownAddresses, List<Node> others, Set<PeerName> revoked) {}
 
     /**
      * @param mesh has not started yet
@@ -137,7 +138,10 @@ public final class HostService implements Service {
         MeshView view =
                 onLoop(() ->
                         new MeshView(
-                                gossip.ownAddresses(), hasPolicy ? List.of() : gossip.others()));
+                                gossip.ownAddresses(),
+                                hasPolicy ? List.of() : gossip.others(),
+                                gossip.revokedAmong(peers.keySet())));
+        table.remove(view.revoked());
         Set<AddressPrefix> seen = view.ownAddresses();
         Local now = describe(seen);
         Entry entry = now.entry();

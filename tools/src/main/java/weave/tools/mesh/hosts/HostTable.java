@@ -24,6 +24,7 @@ import weave.gossip.ipam.Ipv6Mapping;
  *   the peer announces them     as announced
  *   it is connected but silent  the candidates that answer ARP with the MAC of its bridge
  *   it is absent                as before, while it owns the IPAM range of the address
+ *   it is revoked               none
  * </pre>
  *
  * Otherwise an address is retained for a grace period, unless another interface answers for it.
@@ -81,6 +82,12 @@ final class HostTable {
     HostTable(Map<PeerName, Node> saved, long nowNanos) {
         hosts.putAll(saved);
         saved.keySet().forEach(peer -> confirmedNanos.put(peer, nowNanos));
+    }
+
+    /** Removes hosts at once, whatever ranges they own. */
+    void remove(Set<PeerName> revoked) {
+        hosts.keySet().removeAll(revoked);
+        confirmedNanos.keySet().removeAll(revoked);
     }
 
     /** A copy, ordered by peer name. */

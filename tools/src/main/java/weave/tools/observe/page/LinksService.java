@@ -21,15 +21,13 @@ import weave.tools.daemon.Service;
 public final class LinksService implements Service {
     private final MeshRouter mesh;
     private final NettyControlLoop loop;
-    private final boolean isEncrypted;
     private final OwnLinks own = new OwnLinks();
     private final LinkExchange others;
 
     /** Registers the gossip channel; the mesh must not have started yet. */
-    public LinksService(MeshRouter mesh, NettyControlLoop loop, boolean isEncrypted) {
+    public LinksService(MeshRouter mesh, NettyControlLoop loop) {
         this.mesh = mesh;
         this.loop = loop;
-        this.isEncrypted = isEncrypted;
         this.others =
                 new LinkExchange(loop, peer -> mesh.peers().find(peer).isPresent(), this::own);
         others.join(mesh::registerChannel);
@@ -42,7 +40,7 @@ public final class LinksService implements Service {
     }
 
     private List<Link> own() {
-        return own.look(mesh.ownStatus().connections(), isEncrypted, loop.nanoTime());
+        return own.look(mesh.ownStatus().connections(), mesh.isEncrypted(), loop.nanoTime());
     }
 
     /**

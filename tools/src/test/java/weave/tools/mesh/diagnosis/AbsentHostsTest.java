@@ -22,7 +22,7 @@ class AbsentHostsTest {
     private final List<IpamStatus.Entry> ring = new ArrayList<>();
     private long nowNanos;
     private final AbsentHosts hosts =
-            new AbsentHosts(reachable::contains, () -> ring, () -> nowNanos);
+            new AbsentHosts(reachable::contains, _ -> false, () -> ring, () -> nowNanos);
     private final DepartureChannel channel = new DepartureChannel(hosts::left);
 
     private void own() {

@@ -150,7 +150,7 @@ class FindingListTest {
         String address = outbound ? AT_TWO : AT_TWO.replace(":7000", "");
         troubles.add(
                 new MeshStatus.Trouble("two", address, outbound, MeshStatus.PASSWORD_QUESTION));
-        absent.add(new AbsentHosts.Host(TWO, "two", true));
+        absent.add(new AbsentHosts.Host(TWO, "two", true, false));
         assertEquals(List.of("HostUnreachable", "PeerNotConnected"), reasons());
         assertTrue(list().getFirst().remedy().startsWith("give both hosts the same password;"));
     }
@@ -158,7 +158,7 @@ class FindingListTest {
     @Test
     void shouldListOnlyTheHostWhenItsTargetFailsBecauseItIsAbsent() {
         target(AT_TWO, State.FAILED, "refused, retry: 2027-01-01 00:00:00");
-        absent.add(new AbsentHosts.Host(TWO, "two", true));
+        absent.add(new AbsentHosts.Host(TWO, "two", true, false));
         assertEquals(List.of("HostUnreachable"), reasons());
         assertEquals(List.of(AT_TWO), list().getFirst().connections());
         absent.clear();
@@ -179,8 +179,29 @@ class FindingListTest {
     }
 
     @Test
+    void shouldNameOnlyTheRemainingStepsWhenAHostIsRevoked() {
+        targets.add(AT_TWO);
+        target(AT_TWO, State.FAILED, "refused");
+        absent.add(new AbsentHosts.Host(TWO, "two", true, true));
+        assertEquals(List.of("HostRevoked"), reasons());
+        assertEquals(
+                "weave forget " + AT_TWO + "; to reclaim its addresses: weave rmpeer " + TWO,
+                list().getFirst().remedy());
+
+        connections.clear();
+        absent.set(0, new AbsentHosts.Host(TWO, "two", false, true));
+        assertEquals(List.of(), reasons());
+    }
+
+    @Test
+    void shouldBlameNoPasswordWhenAMemberHasNone() {
+        troubles.add(new MeshStatus.Trouble("two", AT_TWO, true, MeshStatus.MEMBER_QUESTION));
+        assertTrue(list().getFirst().remedy().startsWith("admit that host with weave invite"));
+    }
+
+    @Test
     void shouldBlameNoOtherHostWhenThisOneIsAClone() {
-        absent.add(new AbsentHosts.Host(TWO, "two", true));
+        absent.add(new AbsentHosts.Host(TWO, "two", true, false));
         services.add(FindingReport.of("identity", Finding.fail("DuplicatePeerName", "", "", "")));
         assertEquals(List.of("DuplicatePeerName"), reasons());
     }

@@ -72,7 +72,8 @@ final class FakeMesh {
             new Peers(new Introduction(name(9999), "", 1, 0, true), new Random(1));
     private long now = START;
     private final AbsentHosts absent =
-            new AbsentHosts(this::isThere, () -> addresses().entries(), () -> now * 1_000_000);
+            new AbsentHosts(
+                    this::isThere, _ -> false, () -> addresses().entries(), () -> now * 1_000_000);
 
     FakeMesh(int hosts) {
         for (int host = 1; host <= hosts; host++) {
