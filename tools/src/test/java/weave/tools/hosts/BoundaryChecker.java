@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import weave.testkit.Await;
 import weave.tools.hosts.BoundaryModel.Admission;
 import weave.tools.hosts.BoundaryModel.Case;
 import weave.tools.hosts.BoundaryModel.Daemon;
@@ -62,6 +63,16 @@ final class BoundaryChecker {
         check(hosts, datapath, true, cases);
     }
 
+    /** The same for hosts that become members, and one that is revoked. */
+    static void checkMembers(Lab hosts, String datapath, Function<State, List<Case>> cases)
+            throws Exception {
+        try (BoundaryLab lab = new BoundaryLab(hosts, datapath, false)) {
+            BoundaryChecker checker = new BoundaryChecker(lab, cases);
+            checker.joinAndRevoke(!datapath.equals("sleeve"));
+            checker.report();
+        }
+    }
+
     private static void check(
             Lab hosts, String datapath, boolean hasStreams, Function<State, List<Case>> cases)
             throws Exception {
@@ -76,7 +87,6 @@ final class BoundaryChecker {
                 lab.host.terminate();
                 lab.peer.terminate();
             }
-            checker.checkMembers(!datapath.equals("sleeve"));
             checker.report();
         }
     }
@@ -105,13 +115,18 @@ final class BoundaryChecker {
         }
     }
 
-    /** Comes last, because the hosts keep their identities. */
-    private void checkMembers(boolean hasKernel) throws Exception {
+    private void joinAndRevoke(boolean hasKernel) throws Exception {
         boolean isFast = hasKernel && lab.hasEsp();
         launchBoth(Admission.OPEN, hasKernel);
+        lab.populate();
         lab.setBridgeNetfilter(false);
-        lab.setTiers(false);
-        MemberHosts.join(lab.peer, MemberHosts.invite(lab.host));
+        // An unencrypted neighbour would prevent the invitation.
+        lab.peer.kill();
+        Await.until("no neighbour", Host.SOON, () -> !lab.host.connectedTo(lab.peer));
+        String token = MemberHosts.invite(lab.host);
+        lab.launch(lab.peer, Admission.OPEN);
+        lab.peer.awaitAnswers();
+        MemberHosts.join(lab.peer, token);
         lab.awaitCarriedBy(isFast ? "fastdp" : "sleeve");
         sendWithAndWithoutDaemon(Admission.CERTIFICATES, isFast);
         lab.peer.terminate();

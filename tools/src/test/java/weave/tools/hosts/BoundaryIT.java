@@ -69,6 +69,17 @@ class BoundaryIT {
     @Soak
     @Alone
     @Tag("boundary")
+    @ParameterizedTest
+    @ValueSource(strings = {"vxlan", "sleeve"})
+    void shouldDeliverOnlyMembersPacketsWhenHostsJoinAndAreRevoked(String datapath)
+            throws Exception {
+        List<Case> all = cases(Payload.sample(random));
+        BoundaryChecker.checkMembers(lab, datapath, _ -> BoundaryModel.pairwise(all, 0, random));
+    }
+
+    @Soak
+    @Alone
+    @Tag("boundary")
     @Test
     void shouldDeliverOnlyAllowedPacketsWhenTheDatapathIsSleeve() throws Exception {
         List<Case> all = cases(Payload.all());

@@ -142,6 +142,7 @@ class PlaintextIT {
         Container local = lab.attached(one);
         pinNeighbour(receiver, sender);
         two.kill();
+        Await.until("no neighbour", Host.SOON, () -> !one.connectedTo(two));
         try (SteadyStream stream = SteadyStream.between(sender, local)) {
             String token = MemberHosts.invite(one);
             ping(SECRET);

@@ -149,9 +149,10 @@ class RevocationIT {
         migrate("--datapath=odp");
         limit = BEFORE_EXPIRY;
 
-        revokeWhileTheMemberHasNoDaemon();
+        MemberHosts.revoke(admin, victim);
 
-        awaitNoKeys(admin);
+        awaitCutOff(member, admin);
+        awaitNoKeys(member);
     }
 
     private void migrate(String... chosen) throws Exception {
