@@ -17,6 +17,11 @@ public enum Refusal {
     /** Stands for the codes of later versions. */
     OTHER("other", "the reason is unknown to this version");
 
+    /** The beginnings of the error of a refused connection. */
+    public static final String BY_THIS_HOST = "refused: ";
+
+    public static final String BY_PEER = "refused by the peer: ";
+
     private final String code;
     private final String text;
 

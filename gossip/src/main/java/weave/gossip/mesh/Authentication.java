@@ -72,7 +72,8 @@ final class Authentication {
     MeshException reject() {
         Optional<Refusal> refusal = session.verdict().refusal();
         refusal.ifPresent(session::refuse);
-        return refusal.map(why -> new MeshException("refused: " + why.text(), CloseCause.REFUSED))
+        return refusal.map(why ->
+                        new MeshException(Refusal.BY_THIS_HOST + why.text(), CloseCause.REFUSED))
                 .orElseGet(() ->
                         new MeshException("no password in common any more", CloseCause.PASSWORD));
     }

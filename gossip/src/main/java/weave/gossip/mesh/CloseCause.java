@@ -26,9 +26,9 @@ enum CloseCause {
     SELF;
 
     /** The log line for a connection that has ended. */
-    String describe(String reason, boolean isInHandshake) {
+    String describe(String reason, boolean isInHandshake, String doubt) {
         String when = isInHandshake ? " during handshake: " : ": ";
-        String question = this == PASSWORD ? MeshStatus.PASSWORD_QUESTION : "";
+        String question = this == PASSWORD ? doubt : "";
         return this == JOIN
                 ? "connection of a joining host ended: " + reason
                 : "connection shutting down due to error" + when + question + reason;

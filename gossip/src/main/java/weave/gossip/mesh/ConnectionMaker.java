@@ -333,7 +333,7 @@ final class ConnectionMaker {
     }
 
     /** What an operator should look after, because it does not mend itself. */
-    List<MeshStatus.Trouble> troubles() {
+    List<MeshStatus.Trouble> troubles(String question) {
         List<MeshStatus.Trouble> troubles = new ArrayList<>();
         for (DirectPeer peer : directPeers.others()) {
             if (!peer.trouble().isEmpty()) {
@@ -349,12 +349,12 @@ final class ConnectionMaker {
                                 .map(DirectPeer::given)
                                 .findFirst()
                                 .orElse(address);
-                String text = MeshStatus.PASSWORD_QUESTION + target.lastError();
+                String text = question + target.lastError();
                 troubles.add(new MeshStatus.Trouble(given, address, true, text));
             }
         });
         for (RefusedCallers.Refusal refusal : refusedCallers.recent(loop.nanoTime())) {
-            String text = MeshStatus.PASSWORD_QUESTION + refusal.reason();
+            String text = question + refusal.reason();
             troubles.add(new MeshStatus.Trouble(refusal.host(), refusal.host(), false, text));
         }
         return troubles;

@@ -111,6 +111,13 @@ final class MemberConnections implements MeshMembership {
         return append(secretsToDial(keyring), joinKey);
     }
 
+    /** What to suspect of a peer that shares no secret with this host. */
+    String question(Keyring keyring) {
+        return keyring.isEmpty() && current.isPresent()
+                ? MeshStatus.MEMBER_QUESTION
+                : MeshStatus.PASSWORD_QUESTION;
+    }
+
     boolean isPassword(Password secret) {
         return secret != networkKey && secret != joinKey;
     }
@@ -122,7 +129,7 @@ final class MemberConnections implements MeshMembership {
     /** Notes a peer's refusal of this host; returns the reason for closing the connection. */
     MeshException rejectedBy(String host, Refusal reason) {
         rejection = Optional.of(new Rejection(host, reason));
-        return new MeshException("refused by the peer: " + reason.text(), CloseCause.REFUSED);
+        return new MeshException(Refusal.BY_PEER + reason.text(), CloseCause.REFUSED);
     }
 
     /** A member has admitted this host. */

@@ -450,7 +450,7 @@ final class MeshConnection implements WireListener, MeshLink, GossipPeer {
             return;
         }
         closed = true;
-        log(cause.describe(reason, live == null));
+        log(cause.describe(reason, live == null, parts.members().question(parts.keyring().get())));
         wire.close();
         deadline.cancel();
         heartbeat.cancel();

@@ -235,6 +235,7 @@ public final class MeshRouter implements Mesh {
         return new MeshStatusBuilder(
                         config,
                         isEncrypted(),
+                        members.question(keyring),
                         port,
                         peers,
                         routes.fresh(),
@@ -253,6 +254,7 @@ public final class MeshRouter implements Mesh {
         return new MeshStatusBuilder(
                         config,
                         isEncrypted(),
+                        members.question(keyring),
                         port,
                         peers,
                         routes.current(),

@@ -44,6 +44,9 @@ public record MeshStatus(
     /** A {@link Trouble} with this at the beginning may be due to a password. */
     public static final String PASSWORD_QUESTION = "different password? ";
 
+    /** Takes its place on a member without a password. */
+    public static final String MEMBER_QUESTION = "not a member? ";
+
     /** In the info of a waiting target, this precedes the time of its next attempt. */
     static final String RETRY = ", retry: ";
 
@@ -73,6 +76,14 @@ public record MeshStatus(
         /** Whether the two hosts may have different passwords. */
         public boolean suspectsPassword() {
             return text.startsWith(PASSWORD_QUESTION);
+        }
+
+        /** The question with which the text begins; empty if there is none. */
+        public String question() {
+            if (text.startsWith(MEMBER_QUESTION)) {
+                return MEMBER_QUESTION;
+            }
+            return suspectsPassword() ? PASSWORD_QUESTION : "";
         }
     }
 

@@ -27,6 +27,7 @@ final class MeshStatusBuilder {
 
     private final MeshConfig config;
     private final boolean encryption;
+    private final String question;
     private final int port;
     private final Peers peers;
     private final Routes routes;
@@ -38,6 +39,7 @@ final class MeshStatusBuilder {
     MeshStatusBuilder(
             MeshConfig config,
             boolean encryption,
+            String question,
             int port,
             Peers peers,
             Routes routes,
@@ -47,6 +49,7 @@ final class MeshStatusBuilder {
             long nowNanos) {
         this.config = config;
         this.encryption = encryption;
+        this.question = question;
         this.port = port;
         this.peers = peers;
         this.routes = routes;
@@ -95,7 +98,7 @@ final class MeshStatusBuilder {
                 connectionMaker.terminationCount(),
                 connectionMaker.directPeers(),
                 config.trustedSubnets().texts(),
-                connectionMaker.troubles());
+                connectionMaker.troubles(question));
     }
 
     private List<MeshStatus.Peer> peers() {

@@ -294,7 +294,7 @@ class ConnectionMakerTest {
         maker.attemptFailed(ADDRESS, "connection refused");
         loop.runSeconds(4);
         assertEquals(List.of(ADDRESS, ADDRESS), dialled);
-        assertEquals(List.of(), maker.troubles());
+        assertEquals(List.of(), maker.troubles(MeshStatus.PASSWORD_QUESTION));
     }
 
     @Test
@@ -325,12 +325,12 @@ class ConnectionMakerTest {
                 List.of(
                         new MeshStatus.Trouble(
                                 "hots1", "hots1:6783", true, "cannot look up hots1: no such host")),
-                maker.troubles());
+                maker.troubles(MeshStatus.PASSWORD_QUESTION));
         assertEquals(List.of(), dialled);
         hosts.put("hots1", at(2));
         loop.runSeconds(10);
         assertEquals(List.of(ADDRESS), dialled);
-        assertEquals(List.of(), maker.troubles());
+        assertEquals(List.of(), maker.troubles(MeshStatus.PASSWORD_QUESTION));
         assertFalse(maker.targets().containsKey("hots1:6783"));
     }
 
@@ -377,9 +377,9 @@ class ConnectionMakerTest {
                                 "10.0.0.2",
                                 false,
                                 "different password? Unable to decrypt TCP msg")),
-                maker.troubles());
+                maker.troubles(MeshStatus.PASSWORD_QUESTION));
         maker.connected(new Link("10.0.0.2:50001", false, TestPeer.nameOf(2)));
-        assertEquals(List.of(), maker.troubles());
+        assertEquals(List.of(), maker.troubles(MeshStatus.PASSWORD_QUESTION));
     }
 
     @Test

@@ -18,22 +18,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import weave.core.conductor.SleeveOverlay;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.control.ForwardingTable;
 import weave.core.dataplane.Dataplane;
 import weave.core.dataplane.DataplaneConfig;
 import weave.core.engine.DataplaneCounter;
-import weave.core.fastdp.EspKernel;
 import weave.core.fastdp.KernelDatapath;
-import weave.core.overlay.EspKeys;
-import weave.core.overlay.Overlay;
 import weave.core.peer.PeerName;
-import weave.core.policy.AddressPrefix;
 import weave.core.port.TapPort;
-import weave.gossip.crypto.HkdfEspKeys;
-import weave.gossip.crypto.NegotiatedFrameCiphers;
-import weave.gossip.crypto.SessionListener;
 import weave.gossip.membership.HostIdentity;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.MeshStatus;
@@ -58,20 +50,16 @@ import weave.tools.daemon.report.Report;
 import weave.tools.daemon.report.ReportBuilder;
 import weave.tools.datapath.DatapathConfig;
 import weave.tools.datapath.DataplaneMetrics;
-import weave.tools.datapath.EspRulesService;
 import weave.tools.datapath.FastDatapathMetrics;
 import weave.tools.datapath.HostSide;
-import weave.tools.datapath.NodeEncryption;
 import weave.tools.datapath.RevokedTrust;
 import weave.tools.datapath.uplink.UplinkMetrics;
 import weave.tools.docker.plugin.PluginOptions;
 import weave.tools.host.WeaveBridge;
-import weave.tools.host.firewall.EspFirewall;
 import weave.tools.ipam.FreeRange;
 import weave.tools.ipam.IpamOptions;
 import weave.tools.membership.MemberFiles;
 import weave.tools.mesh.KeyLog;
-import weave.tools.mesh.LoggedEsp;
 import weave.tools.mesh.MeshMetrics;
 import weave.tools.mesh.NodeShortId;
 import weave.tools.mesh.PasswordService;
@@ -299,7 +287,6 @@ public final class Node implements AutoCloseable {
     }
 
     private void makeMesh() {
-        NegotiatedFrameCiphers ciphers = NodeEncryption.ciphers(datapathConfig);
         keyLog = KeyLog.of(config);
         loop = forwarding(NettyControlLoop.open());
         transport =
@@ -312,19 +299,20 @@ public final class Node implements AutoCloseable {
         neighbours = new NeighbourAddresses(config.port());
         mtus = new NeighbourMtus(settings.overlayMtu());
         NodeShortId shortId = new NodeShortId(store, name);
-        SessionListener sessions = keyLog.isPresent() ? keyLog.get() : SessionListener.NONE;
+        NodeOverlays overlays = new NodeOverlays(datapathConfig, host, dataplane, loop, keyLog);
+        overlays.addTo(services);
         mesh =
                 new MeshRouter(
-                        config.mesh(name, shortId.current(), sessions),
+                        config.mesh(name, shortId.current(), overlays.sessions()),
                         loop,
                         host.screening(transport),
-                        overlays(ciphers),
+                        overlays.list(sleeve -> mtus.announcing(neighbours.recording(sleeve))),
                         routes,
                         new SecureRandom());
+        overlays.follow(mesh, this::endForWantOf);
         passwords.protect(mesh, loop);
         mesh.onShortIdsInvalidated(() -> shortId.change(mesh.shortId()));
         forwarding(this::stopMesh);
-        host.kernel().ifPresent(_ -> keepUnattendedPeers());
         host.datapath()
                 .ifPresent(datapath ->
                         closer.add(datapath.bypass().follow(scheduler, this::framesCarried)));
@@ -339,39 +327,15 @@ public final class Node implements AutoCloseable {
                 + dataplane.read(DataplaneCounter.FRAMES_RECEIVED);
     }
 
-    /** In the order of preference. */
-    private List<Overlay> overlays(NegotiatedFrameCiphers ciphers) {
-        SleeveOverlay datagrams = dataplane.sleeve(ciphers, loop);
-        if (config.isEncrypted()) {
-            datagrams.verifySenders(
-                    config.trustedSubnets().texts().stream()
-                            .flatMap(subnet -> AddressPrefix.parse(subnet).stream())
-                            .toList());
-        }
-        Overlay plain = mtus.announcing(neighbours.recording(datagrams));
-        Overlay sleeve = host.uplink().followed(plain, dataplane, loop);
-        if (host.kernel().isEmpty()) {
-            host.datapath().ifPresent(_ -> NodeEncryption.clear(datapathConfig));
-            return host.uplink().overlays(datapathConfig, dataplane, sleeve, loop);
-        }
-        EspFirewall espRules = new EspFirewall(host.state(), config.bridge());
-        services.add("encryption", () -> Optional.of(new EspRulesService(espRules)));
-        EspKernel esp = NodeEncryption.open(datapathConfig, espRules).orElse(null);
-        if (esp != null && keyLog.isPresent()) {
-            esp = new LoggedEsp(esp, keyLog.get());
-        }
-        EspKeys keys = new HkdfEspKeys(new SecureRandom());
-        Overlay fastDatapath =
-                dataplane.fastDatapath(esp, keys, datapathConfig.datapath().espRekey(), loop);
-        return List.of(fastDatapath, sleeve);
-    }
-
     /** The services of what is open already, then those of the features. */
     private void addServices() {
         closer.add(services);
         var plugin = settings.of(PluginOptions.class);
         var policy = settings.of(PolicyOptions.class);
-        services.add("hardening", () -> Optional.of(HardeningService.of(config, plugin, policy)));
+        var secrets = new HardeningService.Secrets(mesh::isEncrypted, passwords::hasAny);
+        services.add(
+                "hardening",
+                () -> Optional.of(HardeningService.of(config, plugin, policy, secrets)));
         services.require("passwords", () -> Optional.of(passwords));
         services.add("key log", () -> keyLog);
         host.uplink().addTo(services, datapathConfig);
@@ -379,6 +343,8 @@ public final class Node implements AutoCloseable {
         features =
                 new NodeServices(services, scheduler, settings, store, host, dataplane, mesh, loop);
         findings = features.addAll(identity, neighbours, mtus, this::isReady, inherited);
+        // After the roster has been loaded: it decides at once, on the control loop.
+        host.kernel().ifPresent(_ -> keepUnattendedPeers());
     }
 
     /** Traffic stops from here until the neighbours are connected, so little is left to do. */
@@ -459,7 +425,7 @@ public final class Node implements AutoCloseable {
                         dataplane.status(),
                         host.kernel().map(KernelDatapath::status).orElse(null),
                         features.datapathLines(),
-                        host.uplink().report(datapathConfig),
+                        host.uplink().report(datapathConfig, mesh.isEncrypted()),
                         status,
                         features.namesByMac(),
                         Instant.now());

@@ -474,6 +474,6 @@ final class NodeServices {
     }
 
     private Optional<LinksService> links() {
-        return Optional.of(new LinksService(mesh, loop, node.isEncrypted()));
+        return Optional.of(new LinksService(mesh, loop));
     }
 }

@@ -9,6 +9,7 @@ public final class Reasons {
     public static final String SERVICE_TROUBLE = "ServiceTrouble";
     public static final String UPLINK_LOSS = "UplinkLoss";
     public static final String DUPLICATE_PEER_NAME = "DuplicatePeerName";
+    public static final String HOST_REVOKED = "HostRevoked";
     public static final String HOST_UNREACHABLE = "HostUnreachable";
     public static final String PEER_NOT_CONNECTED = "PeerNotConnected";
     public static final String CONNECTION_FAILED = "ConnectionFailed";
