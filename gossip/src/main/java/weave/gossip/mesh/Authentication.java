@@ -140,7 +140,7 @@ final class Authentication {
                 connection.remotePeer().nickName(),
                 isEncrypted(),
                 session.proof().filter(_ -> isMember).map(MemberProof::key),
-                !isMember && session.proof().isPresent() && members.current().isPresent(),
+                !isMember && session.proof().isPresent(),
                 !sharedPasswords().isEmpty());
     }
 

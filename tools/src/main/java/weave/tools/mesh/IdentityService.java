@@ -74,13 +74,16 @@ public final class IdentityService implements Service {
     }
 
     private Finding excluded(IdentityStatus.Host incumbent) {
+        String asMember =
+                ". A clone has the original's key, so it starts again only by `weave join` with a"
+                        + " new token";
         return Finding.fail(
                 Reasons.DUPLICATE_PEER_NAME,
                 incumbent.name().toString(),
                 incumbent.describe()
                         + " is already running with this host's peer name, so this host stays"
                         + " out of the mesh and allocates no addresses",
-                remedy);
+                mesh.membership().current().isPresent() ? remedy + asMember : remedy);
     }
 
     private static Finding refused(IdentityStatus.Host clone) {

@@ -72,11 +72,13 @@ final class DaemonChecks {
                     .forEach(connection -> checks.lines.add(line(connection, port)));
             directRoutingHint(connections).ifPresent(checks.lines::add);
         } catch (IOException e) {
+            Installation installation = Installation.of(System.getenv());
+            String start = "start it: " + installation.startCommand();
             checks.lines.add(
-                    CheckLine.warn(
-                            "daemon",
-                            "does not answer",
-                            "start it: " + Installation.of(System.getenv()).startCommand()));
+                    installation
+                            .startRefusal()
+                            .map(why -> CheckLine.fail("daemon", "refused to start: " + why, ""))
+                            .orElse(CheckLine.warn("daemon", "does not answer", start)));
         }
         return checks;
     }
