@@ -9,9 +9,11 @@ import weave.core.peer.PeerName;
 import weave.gossip.crypto.KeyPair;
 import weave.gossip.handshake.Authenticator;
 import weave.gossip.handshake.Transcript;
+import weave.gossip.membership.Digest;
 import weave.gossip.membership.HostIdentity;
 import weave.gossip.membership.JoinToken;
 import weave.gossip.membership.MembershipException;
+import weave.gossip.membership.Refusal;
 import weave.gossip.membership.SigningKey;
 import weave.gossip.wire.Features;
 import weave.gossip.wire.Introduction;
@@ -173,7 +175,23 @@ public final class JoinHandshake {
         @Override
         public void examine(Map<String, String> remote, int index, Optional<Transcript> hashes) {
             transcript = hashes;
-            outcome = MemberProof.refusalIn(remote).map(JoinOutcome.Refused::new);
+            if (MemberProof.refusalIn(remote).isPresent()) {
+                // Any host with the fingerprint can say this, so no other reason is believed.
+                outcome = Optional.of(new JoinOutcome.Refused(Refusal.TOKEN_UNKNOWN));
+            } else if (hashes.filter(it -> isIssuer(remote, it)).isEmpty()) {
+                outcome = Optional.of(new JoinOutcome.Failed(STRANGER));
+            }
+        }
+
+        /** A certificate alone would not do: this host does not know yet who is revoked. */
+        private boolean isIssuer(Map<String, String> remote, Transcript hashes) {
+            try {
+                String value = remote.getOrDefault(JoinRequest.FEATURE, "");
+                byte[] proof = Base64Feature.reader(value).bytes(Digest.LENGTH);
+                return token.isIssuer(hashes.ofAcceptor(), proof);
+            } catch (MembershipException _) {
+                return false;
+            }
         }
     }
 }

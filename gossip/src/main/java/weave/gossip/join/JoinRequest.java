@@ -25,7 +25,7 @@ public record JoinRequest(
         boolean isPreview,
         byte[] proof,
         byte[] signature) {
-    /** The feature that holds a request in Base64. */
+    /** The feature that holds a request, or the issuer's proof of the token, in Base64. */
     public static final String FEATURE = "WeavedJoin";
 
     private static final String CONTEXT = "weaved join";
@@ -60,6 +60,12 @@ public record JoinRequest(
         return !name.equals(PeerName.NONE)
                 && issuer.isProved(token, message, proof)
                 && key.hasSigned(CONTEXT, message, signature);
+    }
+
+    /** The issuer's value of {@link #FEATURE}, in answer to a proved request. */
+    public String answer(Administration issuer, Transcript transcript) {
+        byte[] ofIssuer = issuer.proveIssuer(token, transcript.ofAcceptor());
+        return Base64Feature.of(new FieldWriter().bytes(ofIssuer));
     }
 
     private static FieldWriter fields(long token, MemberKey key, PeerName name, boolean isPreview) {

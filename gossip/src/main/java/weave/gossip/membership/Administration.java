@@ -134,6 +134,11 @@ public final class Administration {
         return MessageDigest.isEqual(JoinToken.proof(secretOf(token), message), proof);
     }
 
+    /** The proof for {@link JoinToken#isIssuer}, for a caller that has proved the token. */
+    public byte[] proveIssuer(long token, byte[] transcript) {
+        return JoinToken.issuerProof(secretOf(token), transcript);
+    }
+
     /** Why a {@link #isProved proved} token does not admit a key; empty if it does. */
     public Optional<Refusal> check(long token, MemberKey key, PeerName name) {
         Optional<Member> known = roster().member(key);
@@ -170,6 +175,23 @@ public final class Administration {
             append(new Statement.Certificate(key, name, clean, isAdministrator, token));
         }
         return membership.credentialOf(roster().member(key).orElseThrow());
+    }
+
+    /**
+     * Certifies a key again, as an ordinary member, if this host has issued its certificate and has
+     * lost the record. The key would otherwise be admitted, but could not be listed or revoked.
+     *
+     * @param credential one that {@link Membership#check} has accepted for the key
+     */
+    public void relist(MemberKey key, Credential credential) throws MembershipException {
+        if (roster().member(key).isPresent()) {
+            return;
+        }
+        LogRecord lost = credential.path().getLast();
+        if (idsOf(roster().termsOf(own.publicKey()).stream()).contains(lost.term())) {
+            Statement.Certificate it = lost.certificate();
+            append(new Statement.Certificate(key, it.name(), it.nickName(), false, it.token()));
+        }
     }
 
     private Roster roster() {

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Decides which revocations and demotions of administrators stand. One stands unless a standing one
@@ -27,15 +28,26 @@ final class CutResolver {
     /** For each undecided candidate, the undecided ones that would void it. Senior ones first. */
     private final Map<LogRecord, Set<LogRecord>> opponents = new LinkedHashMap<>();
 
+    /** For each candidate, the candidates that it would void. */
+    private final Map<LogRecord, List<LogRecord>> victims = new HashMap<>();
+
     private final Map<MemberKey, List<LogRecord>> standingByKey = new HashMap<>();
     private final Set<MemberKey> administrators = new HashSet<>();
 
     CutResolver(RecordLog log) {
         this.log = log;
         List<LogRecord> candidates = candidates();
+        Map<MemberKey, List<LogRecord>> byKey =
+                candidates.stream().collect(Collectors.groupingBy(cut -> statementOf(cut).key()));
         for (LogRecord cut : candidates) {
-            Set<LogRecord> against = new HashSet<>(candidates);
-            against.removeIf(other -> !undermines(other, cut));
+            Set<LogRecord> against = new HashSet<>();
+            for (LogRecord one = cut; one != log.founding(); one = log.termOf(one)) {
+                for (LogRecord other : byKey.getOrDefault(log.authorOf(one), List.of())) {
+                    if (voids(other, one) && against.add(other)) {
+                        victims.computeIfAbsent(other, _ -> new ArrayList<>()).add(cut);
+                    }
+                }
+            }
             opponents.put(cut, against);
         }
         while (!opponents.isEmpty()) {
@@ -45,13 +57,21 @@ final class CutResolver {
 
     /** Whether a standing cut voids a record directly, and not by way of its term's certificate. */
     boolean isCutOff(LogRecord record) {
-        return standingAgainst(log.authorOf(record)).stream().anyMatch(cut -> voids(cut, record));
+        List<LogRecord> standing = standingAgainst(log.authorOf(record));
+        return !standing.isEmpty() && standing.stream().anyMatch(cut -> voids(cut, record));
     }
 
     /** Whether a standing cut ends the term that a certificate begins. */
     boolean hasEnded(LogRecord term) {
         return standingAgainst(term.certificate().key()).stream()
                 .anyMatch(cut -> statementOf(cut).ends(term.id()));
+    }
+
+    /** Whether a senior's cut ends a term, so that its holder cannot overrule it by another. */
+    boolean hasEndedForGood(LogRecord term) {
+        return standingAgainst(term.certificate().key()).stream()
+                .filter(cut -> statementOf(cut).ends(term.id()))
+                .anyMatch(cut -> LogRecord.ORDER.compare(log.termOf(cut), term) < 0);
     }
 
     /** Whether a cut is of an administrator, and does not stand. */
@@ -111,13 +131,13 @@ final class CutResolver {
     private void accept(LogRecord cut) {
         standingByKey.computeIfAbsent(statementOf(cut).key(), _ -> new ArrayList<>()).add(cut);
         Set<LogRecord> rejected = opponents.remove(cut);
-        opponents.forEach((other, against) -> {
-            if (against.contains(cut)) {
-                rejected.add(other);
-            }
-        });
-        opponents.keySet().removeAll(rejected);
-        opponents.values().forEach(against -> against.removeAll(rejected));
+        rejected.addAll(victims.getOrDefault(cut, List.of()));
+        rejected.forEach(opponents::remove);
+        for (LogRecord loser : rejected) {
+            victims.getOrDefault(loser, List.of()).stream()
+                    .filter(opponents::containsKey)
+                    .forEach(spared -> opponents.get(spared).remove(loser));
+        }
     }
 
     /** Whether a cut voids a record, or any certificate on which the record's authority rests. */

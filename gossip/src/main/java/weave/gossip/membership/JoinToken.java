@@ -1,5 +1,6 @@
 package weave.gossip.membership;
 
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -81,6 +82,11 @@ public final class JoinToken {
         return proof(secret, message);
     }
 
+    /** Whether the other end of a key exchange has the token's secret, as only its issuer has. */
+    public boolean isIssuer(byte[] transcript, byte[] proof) {
+        return MessageDigest.isEqual(issuerProof(secret, transcript), proof);
+    }
+
     /** Takes the password's place in the handshake of a host that joins. */
     public static byte[] joinKey(Digest network) {
         return Hmac.of(network.bytes(), "weaved join key", new byte[0]);
@@ -88,6 +94,10 @@ public final class JoinToken {
 
     static byte[] proof(byte[] secret, byte[] message) {
         return Hmac.of(secret, "weaved token proof", message);
+    }
+
+    static byte[] issuerProof(byte[] secret, byte[] transcript) {
+        return Hmac.of(secret, "weaved issuer proof", transcript);
     }
 
     static void requireUsable(List<String> addresses) throws MembershipException {

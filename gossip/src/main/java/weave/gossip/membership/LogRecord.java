@@ -108,6 +108,15 @@ public final class LogRecord {
         return statement;
     }
 
+    /** The ids of the records that a log must have before this one. */
+    List<Digest> references() {
+        List<Digest> ids = new ArrayList<>(List.of(term, previous));
+        if (statement instanceof Statement.Cut cut) {
+            ids.addAll(cut.lastValid());
+        }
+        return ids;
+    }
+
     int length() {
         return bytes.length;
     }

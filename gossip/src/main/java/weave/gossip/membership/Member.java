@@ -27,7 +27,7 @@ public record Member(
         /** Its issuer signed the certificate after its own last valid record. */
         VOID,
 
-        /** Another key has an earlier certificate for the same peer name. */
+        /** The peer name belongs to a senior administrator, or else to an earlier certificate. */
         DISPLACED
     }
 

@@ -3,6 +3,7 @@ package weave.gossip.membership;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -103,13 +104,22 @@ public final class Membership {
         return log.missingFrom(theirs);
     }
 
+    /** Whether one of the records refers to one that neither they nor this log have. */
+    public boolean lacksReferencesOf(List<LogRecord> records) {
+        Map<Digest, LogRecord> linked = log.linked(records);
+        return records.stream()
+                .map(LogRecord::id)
+                .anyMatch(id -> !linked.containsKey(id) && log.find(id).isEmpty());
+    }
+
     /**
      * Adds untrusted records. They take effect at once, whether or not they can be stored.
      *
      * @throws MembershipException if one is forged, or the log is full; nothing has changed then
      */
     public void merge(List<LogRecord> records) throws MembershipException {
-        List<LogRecord> added = log.merge(records);
+        List<LogRecord> linked = List.copyOf(log.linked(records).values());
+        List<LogRecord> added = log.merge(roster.late().limit(linked));
         if (!added.isEmpty()) {
             roster = new Roster(log);
             heads = log.heads();
@@ -136,14 +146,16 @@ public final class Membership {
      */
     private boolean isNewMember(MemberKey key, PeerName name, Credential credential) {
         Predicate<LogRecord> isKnown = record -> log.find(record.id()).isPresent();
-        Optional<LogRecord> own = credential.verify(log.founding(), isKnown);
-        if (own.isEmpty() || isKnown.test(own.get())) {
-            return false;
-        }
         List<LogRecord> unknown = credential.path().stream().filter(isKnown.negate()).toList();
-        return own.get().certificate().key().equals(key)
-                && own.get().certificate().name().equals(name)
+        // The signatures come last, because a former administrator can supply many.
+        return !unknown.isEmpty()
                 && roster.isRunning(unknown.getFirst().term())
+                && credential
+                        .verify(log.founding(), isKnown)
+                        .filter(isKnown.negate())
+                        .map(LogRecord::certificate)
+                        .filter(own -> own.key().equals(key) && own.name().equals(name))
+                        .isPresent()
                 && unknown.stream().noneMatch(it -> roster.isRevoked(it.certificate().key()));
     }
 }

@@ -1,7 +1,10 @@
 package weave.gossip.membership;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -10,7 +13,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The authentic records of one network, void ones included. It only grows, and logs merge by union.
@@ -23,6 +28,7 @@ final class RecordLog {
     /** Each record comes after those that it refers to. */
     private final Map<Digest, LogRecord> records = new LinkedHashMap<>();
 
+    private final Map<LogRecord, Integer> positions = new HashMap<>();
     private final Map<Digest, Set<LogRecord>> headsByTerm = new LinkedHashMap<>();
     private final LogRecord founding;
     private int bytes;
@@ -86,43 +92,77 @@ final class RecordLog {
      * ahead is left out: if it is a fork, the next exchange shows that.
      */
     List<LogRecord> missingFrom(List<Head> theirs) {
-        if (Set.copyOf(theirs).equals(Set.copyOf(heads()))) {
-            return List.of();
-        }
         Set<Digest> ahead = new HashSet<>();
+        Set<LogRecord> known = new HashSet<>();
         for (Head head : theirs) {
+            find(head.id()).ifPresent(known::add);
             if (headsOf(head.term()).stream().allMatch(ours -> ours.clock() < head.clock())) {
                 ahead.add(head.term());
             }
         }
-        Set<LogRecord> known = upTo(theirs.stream().map(Head::id).toList());
-        return records.values().stream()
-                .filter(one -> one != founding && !known.contains(one))
-                .filter(one -> !ahead.contains(one.term()))
-                .toList();
+        Map<Digest, List<LogRecord>> knownByTerm =
+                known.stream().collect(Collectors.groupingBy(LogRecord::term));
+        List<LogRecord> missing = new ArrayList<>();
+        headsByTerm.forEach((term, ours) -> {
+            if (!ahead.contains(term)) {
+                missing.addAll(between(knownByTerm.getOrDefault(term, List.of()), ours));
+            }
+        });
+        missing.sort(Comparator.comparing(positions::get));
+        return missing;
+    }
+
+    /** Walks a term's chains back, and stops where all have met one of the known records'. */
+    private List<LogRecord> between(List<LogRecord> known, Set<LogRecord> heads) {
+        TreeSet<LogRecord> theirs = new TreeSet<>(LogRecord.ORDER);
+        TreeSet<LogRecord> ours = new TreeSet<>(LogRecord.ORDER);
+        theirs.addAll(known);
+        ours.addAll(heads);
+        List<LogRecord> found = new ArrayList<>();
+        while (!ours.isEmpty()) {
+            LogRecord record = ours.removeLast();
+            while (theirs.higher(record) != null) {
+                addPrevious(theirs.removeLast(), theirs);
+            }
+            if (!theirs.contains(record)) {
+                found.add(record);
+                addPrevious(record, ours);
+            }
+        }
+        return found;
+    }
+
+    private void addPrevious(LogRecord record, Set<LogRecord> to) {
+        if (!record.isFirstOfTerm()) {
+            to.add(records.get(record.previous()));
+        }
+    }
+
+    /** The new records whose predecessors are known, or come earlier in the list. Unverified. */
+    Map<Digest, LogRecord> linked(List<LogRecord> received) {
+        Map<Digest, LogRecord> staged = LinkedHashMap.newLinkedHashMap(received.size());
+        Function<Digest, LogRecord> lookup = id -> records.getOrDefault(id, staged.get(id));
+        for (LogRecord record : received) {
+            if (lookup.apply(record.id()) == null && isLinked(record, lookup)) {
+                staged.put(record.id(), record);
+            }
+        }
+        return staged;
     }
 
     /**
-     * Adds the records whose predecessors are known, or come earlier in the list.
+     * Adds the {@link #linked} records.
      *
      * @return the new ones
      * @throws MembershipException if one is forged, or the log would be too long; nothing is added
      */
     List<LogRecord> merge(List<LogRecord> received) throws MembershipException {
-        Map<Digest, LogRecord> staged = new LinkedHashMap<>();
-        Function<Digest, LogRecord> lookup = id -> records.getOrDefault(id, staged.get(id));
-        long total = bytes;
-        for (LogRecord record : received) {
-            if (lookup.apply(record.id()) == null && isLinked(record, lookup)) {
-                staged.put(record.id(), record);
-                total += record.length();
-            }
-        }
-        if (total > BYTES_MAX) {
+        Map<Digest, LogRecord> staged = linked(received);
+        List<LogRecord> added = List.copyOf(staged.values());
+        if (bytes + added.stream().mapToLong(LogRecord::length).sum() > BYTES_MAX) {
             throw new MembershipException("the membership log would exceed 8 MiB");
         }
-        List<LogRecord> added = List.copyOf(staged.values());
-        verify(added, lookup);
+        verify(added, id -> records.getOrDefault(id, staged.get(id)));
         added.forEach(this::add);
         return added;
     }
@@ -132,8 +172,8 @@ final class RecordLog {
             throws MembershipException {
         Set<Digest> covered = new HashSet<>();
         for (LogRecord record : staged.reversed()) {
-            MemberKey author = lookup.apply(record.term()).certificate().key();
-            if (!covered.contains(record.id()) && !record.isSignedBy(author)) {
+            if (!covered.remove(record.id())
+                    && !record.isSignedBy(lookup.apply(record.term()).certificate().key())) {
                 throw new MembershipException(
                         "record " + record.id().abbreviated() + " has an invalid signature");
             }
@@ -157,6 +197,7 @@ final class RecordLog {
 
     private void add(LogRecord record) {
         records.put(record.id(), record);
+        positions.put(record, positions.size());
         bytes += record.length();
         Set<LogRecord> heads =
                 headsByTerm.computeIfAbsent(record.term(), _ -> new LinkedHashSet<>());

@@ -16,8 +16,8 @@ import weave.core.peer.PeerName;
  * which they arrived. Immutable.
  */
 public final class Roster {
-    private final Map<MemberKey, Member> members = new LinkedHashMap<>();
-    private final Map<PeerName, Member> liveByName = new HashMap<>();
+    private final Map<MemberKey, Member> members;
+    private final Map<PeerName, Member> liveByName;
     private final Map<MemberKey, MemberKey> revokers = new HashMap<>();
     private final Set<PeerName> revokedNames = new HashSet<>();
     private final Set<LogRecord> voided = new HashSet<>();
@@ -27,19 +27,26 @@ public final class Roster {
 
     private final List<IssuedToken> tokens = new ArrayList<>();
     private final List<LogRecord> records;
+    private final LateRecords late;
 
     Roster(RecordLog log) {
         CutResolver cuts = new CutResolver(log);
         records = log.all().stream().sorted(LogRecord.ORDER).toList();
+        members = LinkedHashMap.newLinkedHashMap(records.size());
+        liveByName = HashMap.newHashMap(records.size());
+        late = new LateRecords();
         for (LogRecord record : records) {
             if (voided.contains(log.termOf(record))
                     || cuts.isCutOff(record)
                     || cuts.isOverruled(record)) {
                 voided.add(record);
+                late.addVoid(record);
             } else if (record.statement() instanceof Statement.Revocation revocation) {
                 revokers.putIfAbsent(revocation.key(), log.authorOf(record));
             } else if (record.beginsTerm() && !cuts.hasEnded(record)) {
                 terms.put(record.id(), record);
+            } else if (record.beginsTerm() && cuts.hasEndedForGood(record)) {
+                late.addEndedTerm(record);
             }
         }
         listMembers(log);
@@ -73,6 +80,7 @@ public final class Roster {
     public List<Member> administrators() {
         return terms.values().stream()
                 .map(term -> members.get(term.certificate().key()))
+                .filter(Member::isLive)
                 .distinct()
                 .toList();
     }
@@ -91,6 +99,10 @@ public final class Roster {
         return voided.contains(record);
     }
 
+    LateRecords late() {
+        return late;
+    }
+
     boolean isRunning(Digest term) {
         return terms.containsKey(term);
     }
@@ -101,45 +113,54 @@ public final class Roster {
     }
 
     private void listMembers(RecordLog log) {
-        Map<MemberKey, LogRecord> certificates = new HashMap<>();
+        Map<MemberKey, LogRecord> certificates = LinkedHashMap.newLinkedHashMap(records.size());
         for (LogRecord record : records) {
-            if (record.statement() instanceof Statement.Certificate certificate) {
-                certificates.merge(
-                        certificate.key(),
-                        record,
-                        (first, later) -> isVoid(first) && !isVoid(later) ? later : first);
+            if (record.statement() instanceof Statement.Certificate it) {
+                LogRecord first = certificates.putIfAbsent(it.key(), record);
+                if (first != null && isVoid(first) && !isVoid(record)) {
+                    certificates.remove(it.key());
+                    certificates.put(it.key(), record);
+                }
             }
         }
-        Set<MemberKey> administrators = new HashSet<>();
-        terms.values().forEach(term -> administrators.add(term.certificate().key()));
-        for (LogRecord record : records) {
-            if (record.statement() instanceof Statement.Certificate it
-                    && certificates.get(it.key()) == record) {
-                add(
-                        new Member(
-                                it.key(),
-                                it.name(),
-                                it.nickName(),
-                                statusOf(record, administrators.contains(it.key())),
-                                record,
-                                log.authorOf(record),
-                                Optional.ofNullable(revokers.get(it.key()))));
-            }
+        // An administrator keeps a contested name, so that the senior one is always admitted.
+        Map<PeerName, MemberKey> reserved = new HashMap<>();
+        for (LogRecord term : terms.values()) {
+            MemberKey key = term.certificate().key();
+            reserved.putIfAbsent(certificates.get(key).certificate().name(), key);
         }
-        revokedNames.removeAll(liveByName.keySet());
+        for (LogRecord record : certificates.values()) {
+            Statement.Certificate it = record.certificate();
+            add(
+                    new Member(
+                            it.key(),
+                            it.name(),
+                            it.nickName(),
+                            statusOf(record, reserved.get(it.name())),
+                            record,
+                            log.authorOf(record),
+                            Optional.ofNullable(revokers.get(it.key()))));
+        }
+        revokedNames.removeIf(liveByName::containsKey);
     }
 
-    private Member.Status statusOf(LogRecord certificate, boolean isAdministrator) {
-        if (isRevoked(certificate.certificate().key())) {
+    /**
+     * @param administrator the senior one with the certificate's name; {@code null} if none has it
+     */
+    private Member.Status statusOf(LogRecord record, MemberKey administrator) {
+        Statement.Certificate it = record.certificate();
+        if (isRevoked(it.key())) {
             return Member.Status.REVOKED;
         }
-        if (isVoid(certificate)) {
+        if (isVoid(record)) {
             return Member.Status.VOID;
         }
-        if (liveByName.containsKey(certificate.certificate().name())) {
-            return Member.Status.DISPLACED;
+        if (it.key().equals(administrator)) {
+            return Member.Status.ADMINISTRATOR;
         }
-        return isAdministrator ? Member.Status.ADMINISTRATOR : Member.Status.MEMBER;
+        return administrator != null || liveByName.containsKey(it.name())
+                ? Member.Status.DISPLACED
+                : Member.Status.MEMBER;
     }
 
     private void add(Member member) {

@@ -236,7 +236,8 @@ final class Introducer {
     Authentication authentication(IntroductionResult.Done done, Consumer<ProtocolMessage> sender)
             throws MeshException {
         MemberSession session =
-                new MemberSession(parts.members()::current, member, done.remote(), sender);
+                new MemberSession(
+                        parts.loop(), parts.members()::current, member, done.remote(), sender);
         boolean hasKeyring = done.remote().others().containsKey(PasswordProofs.FEATURE);
         if (done.sessionKey() == null) {
             if (hasKeyring && hasSecrets()) {

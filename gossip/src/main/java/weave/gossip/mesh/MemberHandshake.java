@@ -76,7 +76,10 @@ final class MemberHandshake implements Authenticator {
             return MemberProof.refusal(refusal);
         }
         if (request != null) {
-            return JoinHandshake.minimalFeatures(ANONYMOUS, "");
+            Map<String, String> few =
+                    new LinkedHashMap<>(JoinHandshake.minimalFeatures(ANONYMOUS, ""));
+            few.put(JoinRequest.FEATURE, request.answer(membership.administration(), transcript));
+            return few;
         }
         Map<String, String> features = new LinkedHashMap<>(own);
         if (membership != null && transcript != null) {

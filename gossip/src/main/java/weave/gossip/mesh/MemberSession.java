@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import weave.core.peer.PeerName;
 import weave.gossip.join.MemberProof;
 import weave.gossip.join.MembershipMessage;
+import weave.gossip.membership.Head;
 import weave.gossip.membership.LogRecord;
 import weave.gossip.membership.Membership;
 import weave.gossip.membership.MembershipException;
@@ -20,6 +21,10 @@ import weave.gossip.wire.ProtocolMessage;
  * exchange of records.
  */
 final class MemberSession {
+    /** A summary of two bytes asks for the whole log. This sends a full one once a second. */
+    private static final long PAUSE_NANOS_PER_BYTE = 120;
+
+    private final ControlLoop loop;
     private final Supplier<Optional<Membership>> current;
     private final MemberHandshake handshake;
     private final PeerName remoteName;
@@ -39,11 +44,19 @@ final class MemberSession {
     /** The membership whose first summary was sent; {@code null} while this is no member's link. */
     private Membership synchronised;
 
+    /** Runs after records were sent; {@code null} while a summary is answered at once. */
+    private Cancellable pause;
+
+    /** The last summary that arrived during the pause; {@code null} if none did. */
+    private MembershipMessage.Summary deferred;
+
     MemberSession(
+            ControlLoop loop,
             Supplier<Optional<Membership>> current,
             MemberHandshake handshake,
             Features remote,
             Consumer<ProtocolMessage> sender) {
+        this.loop = loop;
         this.current = current;
         this.handshake = handshake;
         this.remoteName = remote.name();
@@ -105,6 +118,10 @@ final class MemberSession {
     /** Lets go of the connection. The verdict is still needed after it has ended. */
     void close() {
         sender = _ -> {};
+        deferred = null;
+        if (pause != null) {
+            pause.cancel();
+        }
     }
 
     /** Tells the other end why the connection is about to be closed. */
@@ -124,19 +141,56 @@ final class MemberSession {
                 proof = Optional.of(handshake.verified(it.proof()));
                 judgedBy = null;
             }
-            case MembershipMessage.Summary it when own.isPresent() -> compare(own.get(), it);
-            case MembershipMessage.Records it when own.isPresent() -> own.get().merge(it.records());
+            case MembershipMessage.Summary it when own.isPresent() -> {
+                compare(own.get(), it);
+                MemberProof member = proof.orElseThrow();
+                if (own.get().knowsAll(it.heads())) {
+                    own.get().administration().relist(member.key(), member.credential());
+                }
+            }
+            case MembershipMessage.Records it when own.isPresent() ->
+                    merge(own.get(), it.records());
             default -> {}
         }
     }
 
+    /**
+     * A sender leaves out the chains in which this log seems to be ahead. If they are forks that
+     * the records refer to, a summary without clocks asks for them.
+     */
+    private void merge(Membership own, List<LogRecord> records) throws MembershipException {
+        boolean isIncomplete = own.lacksReferencesOf(records);
+        own.merge(records);
+        if (isIncomplete) {
+            List<Head> heads =
+                    own.heads().stream().map(it -> new Head(it.term(), it.id(), 0)).toList();
+            send(new MembershipMessage.Summary(heads, false));
+        }
+    }
+
     private void compare(Membership own, MembershipMessage.Summary theirs) {
+        if (pause != null) {
+            boolean wantsReply = theirs.wantsReply() || (deferred != null && deferred.wantsReply());
+            deferred = new MembershipMessage.Summary(theirs.heads(), wantsReply);
+            return;
+        }
         List<LogRecord> missing = own.missingFrom(theirs.heads());
         if (!missing.isEmpty()) {
-            send(new MembershipMessage.Records(missing));
+            ProtocolMessage records = new MembershipMessage.Records(missing).encode();
+            pause = loop.schedule(PAUSE_NANOS_PER_BYTE * records.payload().length, this::resume);
+            sender.accept(records);
         }
         if (theirs.wantsReply() && !own.knowsAll(theirs.heads())) {
             send(new MembershipMessage.Summary(own.heads(), false));
+        }
+    }
+
+    private void resume() {
+        MembershipMessage.Summary theirs = deferred;
+        pause = null;
+        deferred = null;
+        if (theirs != null && verdict().isMember()) {
+            compare(current.get().orElseThrow(), theirs);
         }
     }
 

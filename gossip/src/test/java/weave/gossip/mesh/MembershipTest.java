@@ -117,6 +117,22 @@ class MembershipTest {
     }
 
     @Test
+    void shouldListAMemberAgainWhenTheOnlyRecordOfItWasLost() throws MembershipException {
+        TestMember first = host(1).found();
+        TestMember second = host(2);
+        second.admitBy(first);
+        first.stop();
+        first.saved = List.of();
+        first.start();
+
+        second.peer.connect(first.peer);
+        loop.runSeconds(5);
+
+        first.admin().revoke(first.entryOf(second));
+        assertTrue(loop.runUntil(1, () -> second.peer.establishedCount() == 0));
+    }
+
+    @Test
     void shouldExpelAHostEverywhereWhenItIsRevoked() throws MembershipException {
         List<TestMember> mesh = members(4);
         TestMember gone = mesh.getLast();

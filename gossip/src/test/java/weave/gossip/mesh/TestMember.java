@@ -13,10 +13,12 @@ import weave.core.peer.PeerName;
 import weave.gossip.join.JoinHandshake;
 import weave.gossip.join.JoinOutcome;
 import weave.gossip.membership.Administration;
+import weave.gossip.membership.Credential;
 import weave.gossip.membership.HostIdentity;
 import weave.gossip.membership.JoinToken;
 import weave.gossip.membership.LogRecord;
 import weave.gossip.membership.Member;
+import weave.gossip.membership.MemberKey;
 import weave.gossip.membership.Membership;
 import weave.gossip.membership.MembershipException;
 import weave.gossip.membership.SigningKey;
@@ -33,12 +35,27 @@ final class TestMember {
 
     List<LogRecord> saved = List.of();
     boolean isDiskFull;
+    Duration clockError = Duration.ZERO;
 
     private final VirtualLoop loop;
     private final InMemoryNetwork network;
     private final Random random;
+    private final int nameNumber;
+    private final boolean discovers;
 
     TestMember(VirtualLoop loop, InMemoryNetwork network, Random random, int number) {
+        this(loop, network, random, number, number, true);
+    }
+
+    TestMember(
+            VirtualLoop loop,
+            InMemoryNetwork network,
+            Random random,
+            int number,
+            int nameNumber,
+            boolean discovers) {
+        this.nameNumber = nameNumber;
+        this.discovers = discovers;
         this.loop = loop;
         this.network = network;
         this.random = random;
@@ -47,7 +64,14 @@ final class TestMember {
     }
 
     void start() {
-        peer = TestPeer.start(loop, network, number, random.nextLong(), same -> same);
+        peer =
+                TestPeer.start(
+                        loop,
+                        network,
+                        number,
+                        nameNumber,
+                        random.nextLong(),
+                        it -> it.discovery(discovers));
         if (identity != null) {
             use(identity);
         }
@@ -80,14 +104,26 @@ final class TestMember {
         return membership().administration();
     }
 
+    MemberKey key() {
+        return identity.key().publicKey();
+    }
+
+    Instant now() {
+        return Instant.ofEpochSecond(1_800_000_000).plusNanos(loop.nanoTime()).plus(clockError);
+    }
+
     /** Another host as this one's roster has it. */
     Member entryOf(TestMember other) {
-        return membership().roster().member(other.identity.key().publicKey()).orElseThrow();
+        return membership().roster().member(other.key()).orElseThrow();
     }
 
     /** A token that lasts an hour. */
     JoinToken invite(boolean isReusable, boolean isForAdministrator) throws MembershipException {
-        List<String> addresses = List.of(peer.host.getHostAddress());
+        return invite(isReusable, isForAdministrator, List.of(peer.host.getHostAddress()));
+    }
+
+    JoinToken invite(boolean isReusable, boolean isForAdministrator, List<String> addresses)
+            throws MembershipException {
         return admin().invite(
                         new Administration.TokenTerms(
                                 Duration.ofHours(1), isReusable, isForAdministrator, addresses),
@@ -104,6 +140,14 @@ final class TestMember {
         return outcome;
     }
 
+    /** Becomes a member without any connection to the issuer. */
+    void admitBy(TestMember issuer) throws MembershipException {
+        SigningKey key = SigningKey.generate(random);
+        long token = issuer.invite(false, false).id();
+        Credential credential = issuer.admin().admit(token, key.publicKey(), peer.name, toString());
+        use(HostIdentity.of(key, issuer.identity.founding(), credential));
+    }
+
     /** Runs the loop until a request has been answered. */
     JoinOutcome request(JoinToken token, SigningKey key, PeerName name, boolean isPreview) {
         JoinHandshake handshake =
@@ -115,8 +159,9 @@ final class TestMember {
         return handshake.outcome().orElse(new JoinOutcome.Failed("timeout"));
     }
 
-    private Instant now() {
-        return Instant.ofEpochSecond(1_800_000_000).plusNanos(loop.nanoTime());
+    @Override
+    public String toString() {
+        return "host" + number;
     }
 
     private CompletableFuture<Void> save(List<LogRecord> records) {
