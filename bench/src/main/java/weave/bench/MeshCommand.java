@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine.Command;
@@ -13,6 +14,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import weave.bench.mesh.Cost;
+import weave.bench.mesh.FormationFigures;
+import weave.bench.mesh.FormationRace;
 import weave.bench.mesh.MeshFigures;
 import weave.bench.mesh.MeshTrial;
 import weave.bench.report.Table;
@@ -30,6 +33,7 @@ import weave.bench.report.Table;
             "Examples:",
             "  weave-bench mesh --peers 300",
             "  weave-bench mesh --degree 8 --json mesh.json",
+            "  weave-bench mesh --members --peers 300 --rounds 15",
             "  weave-bench mesh --small",
         })
 final class MeshCommand implements Runnable {
@@ -37,6 +41,7 @@ final class MeshCommand implements Runnable {
     private static final int PEERS_MAX = 2000;
     private static final int SMALL = 24;
     private static final int CHANGES = 9;
+    private static final int ROUNDS = 9;
 
     /**
      * Kept in a field: loggers are held weakly, and the level that we set would be lost with the
@@ -56,6 +61,16 @@ final class MeshCommand implements Runnable {
                     .figure("messages", 8, 0)
                     .figure("CPU ms", 10, 1)
                     .figure("s", 6, 2);
+
+    private static final Table FORMATION_TABLE =
+            new Table()
+                    .figure("peers", 5, 0)
+                    .figure("rounds", 6, 0)
+                    .figure("password CPU s", 14, 2)
+                    .figure("members CPU s", 13, 2)
+                    .figure("ratio", 6, 3)
+                    .figure("from", 6, 3)
+                    .figure("to", 6, 3);
 
     @Spec private CommandSpec spec;
 
@@ -82,6 +97,20 @@ final class MeshCommand implements Runnable {
                             + " them.")
     private boolean whole;
 
+    @Option(
+            names = "--members",
+            description =
+                    "Instead, compare the CPU time in which members form a mesh with that of peers"
+                            + " with a password.")
+    private boolean members;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "<n>",
+            description =
+                    "Number of rounds with --members; each yields one sample of the ratio. [9]")
+    private Integer rounds;
+
     @Option(names = "--small", description = "Smoke test with 24 peers.")
     private boolean small;
 
@@ -93,21 +122,51 @@ final class MeshCommand implements Runnable {
         runner.run(out -> {
             LOG.setLevel(Level.WARNING);
             out.println();
-            out.println(TABLE.head());
-            List<MeshFigures> results = new ArrayList<>();
-            for (int count : small ? List.of(SMALL) : peers) {
-                for (boolean deltas : whole ? new boolean[] {true, false} : new boolean[] {true}) {
-                    MeshFigures figures =
-                            MeshTrial.run(count, degree, deltas, CHANGES, runner::progress);
-                    print(figures, out);
-                    results.add(figures);
-                }
-            }
-            return results;
+            List<Integer> sizes = small ? List.of(SMALL) : peers;
+            return members ? compareFormation(sizes, out) : measure(sizes, out);
         });
     }
 
+    private List<MeshFigures> measure(List<Integer> sizes, PrintWriter out) {
+        out.println(TABLE.head());
+        List<MeshFigures> results = new ArrayList<>();
+        for (int count : sizes) {
+            for (boolean deltas : whole ? new boolean[] {true, false} : new boolean[] {true}) {
+                MeshFigures figures =
+                        MeshTrial.run(count, degree, deltas, CHANGES, runner::progress);
+                print(figures, out);
+                results.add(figures);
+            }
+        }
+        return results;
+    }
+
+    private List<FormationFigures> compareFormation(List<Integer> sizes, PrintWriter out) {
+        int roundCount = Objects.requireNonNullElse(rounds, small ? 1 : ROUNDS);
+        List<FormationFigures> results = new ArrayList<>();
+        sizes.forEach(
+                size -> results.add(FormationRace.run(size, degree, roundCount, runner::progress)));
+        out.println(FORMATION_TABLE.head());
+        for (FormationFigures it : results) {
+            out.println(
+                    FORMATION_TABLE.row(
+                            it.peers(),
+                            it.ratio().count(),
+                            it.passwordSeconds().median(),
+                            it.memberSeconds().median(),
+                            it.ratio().median(),
+                            it.ratio().low(),
+                            it.ratio().high()));
+        }
+        return results;
+    }
+
     private void check() {
+        Options.check(spec, !members || !whole, "--members and --whole exclude each other");
+        if (rounds != null) {
+            Options.check(spec, members, "--rounds requires --members");
+            Options.checkRange(spec, "--rounds", rounds, 1, Options.ROUNDS_MAX);
+        }
         if (degree < 2 || degree % 2 != 0) {
             throw new ParameterException(
                     spec.commandLine(),

@@ -48,6 +48,7 @@ final class MeshPeer {
     MeshPeer(
             int number,
             boolean deltas,
+            Credentials credentials,
             List<PeerName> seeds,
             VirtualLoop loop,
             Function<InetAddress, Transport> network,
@@ -70,6 +71,7 @@ final class MeshPeer {
                         List.of(new InstantOverlay()),
                         table,
                         new Random(random.nextLong()));
+        credentials.load(number, router);
         IpamInit init = new IpamInit(IpamInit.Mode.SEED, 0, seeds);
         ipam =
                 Ipam.start(

@@ -69,7 +69,7 @@ public final class MeshTrial {
     public static MeshFigures run(
             int peers, int degree, boolean deltas, int changes, Consumer<String> progress) {
         long before = heapUsed();
-        SimulatedMesh mesh = new SimulatedMesh(peers, degree, deltas, peers);
+        SimulatedMesh mesh = new SimulatedMesh(peers, degree, deltas, Credentials.NONE, peers);
         return new MeshTrial(mesh, progress).run(deltas, changes, before);
     }
 

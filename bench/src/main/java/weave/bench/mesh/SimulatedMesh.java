@@ -1,12 +1,15 @@
 package weave.bench.mesh;
 
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Function;
 import weave.core.peer.PeerName;
+import weave.gossip.mesh.Transport;
 import weave.gossip.testkit.InMemoryNetwork;
 import weave.gossip.testkit.VirtualLoop;
 import weave.gossip.topology.Connections;
@@ -32,22 +35,20 @@ final class SimulatedMesh {
      * @param degree the average number of a peer's connections, even
      * @param deltas whether neighbours tell each other only what has changed, not whole records
      */
-    SimulatedMesh(int count, int degree, boolean deltas, long seed) {
+    SimulatedMesh(int count, int degree, boolean deltas, Credentials credentials, long seed) {
         random = new Random(seed);
         network = new InMemoryNetwork(loop, random);
         List<PeerName> seeds = new ArrayList<>();
         for (int number = 1; number <= SEEDS; number++) {
             seeds.add(MeshPeer.nameOf(number));
         }
+        // Encrypted messages cannot be counted by channel.
+        Function<InetAddress, Transport> transports =
+                credentials == Credentials.NONE
+                        ? host -> new CountedTransport(network.transport(host), traffic)
+                        : network::transport;
         for (int number = 1; number <= count; number++) {
-            peers.add(
-                    new MeshPeer(
-                            number,
-                            deltas,
-                            seeds,
-                            loop,
-                            host -> new CountedTransport(network.transport(host), traffic),
-                            random));
+            peers.add(new MeshPeer(number, deltas, credentials, seeds, loop, transports, random));
         }
         for (int i = 1; i < count; i++) {
             Set<MeshPeer> dialled = new LinkedHashSet<>();

@@ -63,7 +63,7 @@ class MeshTrialTest {
     @Test
     void shouldSendFewerMessagesOnAConnectionThanThereArePeersWhenAllStartTogether() {
         int peers = 128;
-        SimulatedMesh mesh = new SimulatedMesh(peers, DEGREE, true, 1);
+        SimulatedMesh mesh = new SimulatedMesh(peers, DEGREE, true, Credentials.NONE, 1);
         assertTrue(mesh.loop().runUntil(5, 0.05, () -> mesh.isAgreed() && mesh.isEstablished()));
         double messages = mesh.traffic().soFar().topologyMessages() / mesh.connectionCount();
         assertTrue(messages < 0.6 * peers, () -> messages + " messages");
