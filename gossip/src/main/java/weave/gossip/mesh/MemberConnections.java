@@ -18,7 +18,6 @@ import weave.gossip.membership.Membership;
 import weave.gossip.membership.MeshMembership;
 import weave.gossip.membership.Refusal;
 import weave.gossip.membership.Statement;
-import weave.kernel.link.Neighbour;
 
 /** Applies the roster to the mesh's connections, and announces new records to the neighbours. */
 final class MemberConnections implements MeshMembership {

@@ -93,20 +93,23 @@ final class MembershipChecker {
     /** What holds after every task of the loop. */
     void checkConnections() {
         assertEquals(List.of(), violations);
-        for (TestMember host : certified()) {
-            MembershipModel view = viewOf(host);
-            for (MeshMembership.Neighbour it : host.peer.router.membership().neighbours()) {
-                MemberKey key = it.key().orElseThrow();
-                assertFalse(view.isRevoked(key), () -> host.number + " keeps revoked " + it);
-                assertTrue(
-                        view.isLive(key) || mayBeAhead(view, key),
-                        () -> host.number + " keeps " + view.statuses.get(key) + " " + it);
-            }
+        probes.values().forEach(Probe::checkIfChanged);
+    }
+
+    private void checkConnections(TestMember host) {
+        MembershipModel view = viewOf(host);
+        for (MeshMembership.Neighbour it : host.peer.router.membership().neighbours()) {
+            MemberKey key = it.key().orElseThrow();
+            assertFalse(view.isRevoked(key), () -> host + " keeps revoked " + it);
+            assertTrue(
+                    view.isLive(key) || mayBeAhead(view, key),
+                    () -> host + " keeps " + view.statuses.get(key) + " " + it);
         }
     }
 
     void checkRosters() {
         for (TestMember host : certified()) {
+            checkConnections(host);
             MembershipModel view = viewOf(host);
             List<Member> members = host.membership().roster().members();
             assertEquals(
@@ -129,19 +132,19 @@ final class MembershipChecker {
         return Optional.empty();
     }
 
-    /** Once all neighbours agree, every relay knows what a host knows. */
-    void checkRoutes() {
+    /** A revoked host that is still in another's topology, or in its forwarding table. */
+    Optional<String> staleRoute() {
         for (TestMember host : certified()) {
             for (PeerName name : viewOf(host).revokedNames) {
-                if (!name.equals(host.peer.name) && !hasUnlistedHolder(host, name)) {
-                    assertTrue(
-                            host.peer.router.peers().find(name).isEmpty()
-                                    && certified().stream()
-                                            .noneMatch(via -> leads(host, name, via)),
-                            () -> host.number + " has a route to " + name);
+                boolean isKnown =
+                        host.peer.router.peers().find(name).isPresent()
+                                || certified().stream().anyMatch(via -> leads(host, name, via));
+                if (isKnown && !name.equals(host.peer.name) && !hasUnlistedHolder(host, name)) {
+                    return Optional.of(host + " has a route to " + name);
                 }
             }
         }
+        return Optional.empty();
     }
 
     /** Whether a host would admit another, given the certificates that the other can show. */
@@ -225,10 +228,22 @@ final class MembershipChecker {
     private final class Probe implements GossipChannel {
         private final TestMember host;
         private final GossipSender sender;
+        private MembershipModel checkedView;
+        private long checkedVersion;
 
         Probe(TestMember host) {
             this.host = host;
             this.sender = host.peer.router.registerChannel("probe", this);
+        }
+
+        /** A host's own record gets a new version with each change of its connections. */
+        void checkIfChanged() {
+            long version = host.peer.router.peers().self().version();
+            if (host.identity != null && (viewOf(host) != checkedView || version != checkedVersion)) {
+                checkedView = viewOf(host);
+                checkedVersion = version;
+                checkConnections(host);
+            }
         }
 
         @Override

@@ -360,7 +360,9 @@ final class MembershipHistory {
             before = checker.certified().stream().map(checker::viewOf).toList();
             pass(REVOCATION_SECONDS);
         } while (!before.equals(checker.certified().stream().map(checker::viewOf).toList()));
-        checker.checkRoutes();
+        checker.staleRoute().ifPresent(_ -> note("stale route"));
+        // Topology gossip reaches a host only with high probability; the periodic round repairs it.
+        await(SETTLING_SECONDS, checker::staleRoute);
     }
 
     private Optional<String> missingLink() {
