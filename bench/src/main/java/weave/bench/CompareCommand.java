@@ -37,6 +37,7 @@ import weave.bench.lab.Commands;
             "  weave-bench compare --only kernel-vxlan --measure tcp --pairs 15",
             "  weave-bench compare --only kernel-vxlan --host-profile kubernetes",
             "  weave-bench compare --only fastd-crypt --variant sealed=--password=wh4tever",
+            "  weave-bench compare --members --measure tcp --pairs 31 --seconds 1",
             "  weave-bench compare --only kernel-vxlan --reference mine=/path/to/up.sh",
         })
 final class CompareCommand implements Runnable {
@@ -72,6 +73,14 @@ final class CompareCommand implements Runnable {
                             + " all installed references.")
     private Path baseline;
 
+    @Option(
+            names = "--members",
+            description =
+                    "Join each variant's hosts by weave invite and weave join, and compare against"
+                            + " the same variants with a password, instead of all installed"
+                            + " references. [weaved=--datapath=sleeve, esp=--datapath=vxlan]")
+    private boolean members;
+
     @Mixin private TrafficOptions traffic;
     @Mixin private HostProfileOption profile;
     @Mixin private Runner runner;
@@ -94,8 +103,13 @@ final class CompareCommand implements Runnable {
                     new External(
                             weaved.name(assignment, option), weaved.value(assignment, option)));
         }
-        List<Carrier> ours = weaved.carriers(WeavedOptions.SLEEVE, WeavedOptions.VXLAN);
-        references.addAll(baselines());
+        Options.check(
+                spec, !members || baseline == null, "--members and --baseline exclude each other");
+        List<Carrier> ours =
+                members
+                        ? weaved.members()
+                        : weaved.carriers(WeavedOptions.SLEEVE, WeavedOptions.VXLAN);
+        references.addAll(members ? weaved.withPassword() : baselines());
         checkNames(ours, references);
         TrafficMeasurements.run(
                 traffic.plan(pairs, PAIRS),
@@ -118,7 +132,7 @@ final class CompareCommand implements Runnable {
 
     private List<Carrier> wanted() {
         if (only == null) {
-            return baseline == null ? References.all() : List.of();
+            return baseline == null && !members ? References.all() : List.of();
         }
         List<Carrier> wanted = new ArrayList<>();
         for (String name : only) {

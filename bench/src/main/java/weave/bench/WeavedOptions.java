@@ -2,6 +2,7 @@ package weave.bench;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,6 +22,9 @@ final class WeavedOptions {
      * gets on a link with MTU 1500.
      */
     static final String VXLAN = "vxlan=--datapath=vxlan --mtu=1450";
+
+    /** The variant in the kernel, with an MTU that leaves room for encryption. */
+    private static final String ESP = "esp=--datapath=vxlan";
 
     private static final Pattern NAMES = Pattern.compile("[A-Za-z0-9][A-Za-z0-9.-]*");
 
@@ -49,10 +53,38 @@ final class WeavedOptions {
 
     /** The same with any build, and a suffix for the names. */
     List<Carrier> carriersOf(String program, String suffix, String... defaults) {
+        return map((name, flags) -> new Weaved(name + suffix, program, flags), defaults);
+    }
+
+    /** Each variant with hosts that join by a token. */
+    List<Carrier> members() {
+        return map((name, flags) -> encrypted(name + "-members", flags).joining(), SLEEVE, ESP);
+    }
+
+    /** The variants of {@link #members}, with a password instead. */
+    List<Carrier> withPassword() {
+        return map(
+                (name, flags) -> {
+                    List<String> all = new ArrayList<>(flags);
+                    all.add("--password=wh4tever");
+                    return encrypted(name + "-password", all);
+                },
+                SLEEVE,
+                ESP);
+    }
+
+    /** A fall back to sleeve would go unnoticed if both sides of a ratio had one. */
+    private Weaved encrypted(String name, List<String> flags) {
+        return flags.contains("--datapath=vxlan")
+                ? Weaved.fast(name, weaved.path(), flags)
+                : new Weaved(name, weaved.path(), flags);
+    }
+
+    private List<Carrier> map(BiFunction<String, List<String>, Carrier> maker, String... defaults) {
         List<Carrier> carriers = new ArrayList<>();
         for (String variant : variants.isEmpty() ? List.of(defaults) : variants) {
-            String flags = value(variant, "--variant");
-            carriers.add(new Weaved(name(variant, "--variant") + suffix, program, flags(flags)));
+            carriers.add(
+                    maker.apply(name(variant, "--variant"), flags(value(variant, "--variant"))));
         }
         return carriers;
     }

@@ -56,6 +56,18 @@ class WeaveBenchTest {
     }
 
     @Test
+    void shouldReportTheRatioWhenComparingMembersWithAPassword() throws Exception {
+        assertEquals(0, run("mesh", "--members", "--peers", "8", "--rounds", "1", "--json", "-"));
+        JsonNode result = new ObjectMapper().readTree(out.toString()).get("results").get(0);
+        JsonNode round = result.get("rounds").get(0);
+        assertEquals(
+                round.get("memberSeconds").asDouble() / round.get("passwordSeconds").asDouble(),
+                result.get("ratio").get("median").asDouble(),
+                1e-6);
+        assertEquals(2, run("mesh", "--rounds", "3"));
+    }
+
+    @Test
     void shouldWriteJsonToAFile(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("result.json");
         assertEquals(0, run("checksum", "--small", "--json", file.toString()));

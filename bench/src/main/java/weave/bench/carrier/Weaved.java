@@ -29,6 +29,7 @@ public final class Weaved implements Carrier {
     private Namespace firstHost;
 
     private boolean isIpv6;
+    private boolean isJoining;
 
     /**
      * @param name the name for this way to run it
@@ -75,6 +76,13 @@ public final class Weaved implements Carrier {
         return copy;
     }
 
+    /** Returns this carrier with hosts that become members by {@code weave invite} and join. */
+    public Weaved joining() {
+        Weaved copy = new Weaved(name, program, flags, overlay, isAttaching);
+        copy.isJoining = true;
+        return copy;
+    }
+
     @Override
     public boolean needsWarmUp() {
         return true;
@@ -108,10 +116,13 @@ public final class Weaved implements Carrier {
         if (isIpv6) {
             lab.addHostIpv6();
         }
-        Process left = start(lab, Side.LEFT);
-        Process right = start(lab, Side.RIGHT);
-        plug(lab, Side.LEFT, left);
-        plug(lab, Side.RIGHT, right);
+        start(lab, Side.LEFT);
+        start(lab, Side.RIGHT);
+        if (isJoining) {
+            join(lab);
+        }
+        plug(lab, Side.LEFT);
+        plug(lab, Side.RIGHT);
         if (overlay != null) {
             WeavedStatus.awaitCarriedBy(overlay, lab);
         }
@@ -139,13 +150,7 @@ public final class Weaved implements Carrier {
     public void handOver(Lab lab, Side side) {
         Process previous = daemons.get(side);
         // The two daemons meet in the first one's /run.
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                "nsenter",
-                                "--mount=/proc/" + previous.pid() + "/ns/mnt",
-                                "--wd=.",
-                                "--"));
+        List<String> command = besideDaemon(side);
         command.addAll(command(lab, side));
         Process next = lab.host(side).start(lab.file(side, LOG), command.toArray(String[]::new));
         Patience.until(
@@ -166,9 +171,8 @@ public final class Weaved implements Carrier {
         return daemons.get(side).pid();
     }
 
-    private Process start(Lab lab, Side side) {
+    private void start(Lab lab, Side side) {
         daemons.put(side, lab.host(side).startWithOwnRun(lab.file(side, LOG), command(lab, side)));
-        return daemons.get(side);
     }
 
     private List<String> command(Lab lab, Side side) {
@@ -179,26 +183,53 @@ public final class Weaved implements Carrier {
                         List.of(
                                 program,
                                 "--interface=" + BRIDGE,
-                                "--peers=" + peer,
                                 "--name=02:00:5e:00:53:0" + side.number(),
                                 "--nickname=host" + side.number(),
                                 "--db-prefix=" + lab.file(side, "state"),
                                 "--http-addr=127.0.0.1:" + WeavedStatus.HTTP_PORT));
+        if (!isJoining) {
+            command.add("--peers=" + peer);
+        }
         command.addAll(flags);
         return command;
     }
 
-    private void plug(Lab lab, Side side, Process daemon) {
-        Namespace host = lab.host(side);
+    /** The start of a command that sees a daemon's /run. */
+    private List<String> besideDaemon(Side side) {
+        String mounts = "--mount=/proc/" + pid(side) + "/ns/mnt";
+        return new ArrayList<>(List.of("nsenter", mounts, "--wd=.", "--"));
+    }
+
+    private void join(Lab lab) {
+        String printed = runAsRoot(lab, Side.LEFT, "invite", "--address=" + Lab.hostIp(Side.LEFT));
+        runAsRoot(lab, Side.RIGHT, "join", printed.substring(printed.lastIndexOf(' ')).strip());
+        WeavedStatus.awaitEncryption(lab);
+    }
+
+    /** Runs a command that needs the daemon's unix socket. */
+    private String runAsRoot(Lab lab, Side side, String... arguments) {
+        awaitBridge(lab, side);
+        WeavedStatus.awaitAnswer(lab.host(side));
+        List<String> command = besideDaemon(side);
+        command.addAll(weave(arguments));
+        return lab.host(side).output(command.toArray(String[]::new));
+    }
+
+    private void awaitBridge(Lab lab, Side side) {
         Patience.until(
                 Patience.SOON,
                 () -> name + ": did not create its bridge: " + lab.lastLine(side, LOG),
                 () -> {
-                    if (!daemon.isAlive()) {
+                    if (!daemons.get(side).isAlive()) {
                         throw new BenchException(name + ": ended: " + lab.lastLine(side, LOG));
                     }
-                    return host.hasDevice(BRIDGE);
+                    return lab.host(side).hasDevice(BRIDGE);
                 });
+    }
+
+    private void plug(Lab lab, Side side) {
+        Namespace host = lab.host(side);
+        awaitBridge(lab, side);
         if (isAttaching) {
             WeavedStatus.awaitAnswer(host);
             runCommand(host, "attach", Lab.containerCidr(side), lab.container(side).path());
@@ -209,10 +240,14 @@ public final class Weaved implements Carrier {
 
     /** Runs a command of {@code weave} against a host's daemon. It must succeed. */
     public void runCommand(Namespace host, String... arguments) {
+        host.output(weave(arguments).toArray(String[]::new));
+    }
+
+    private List<String> weave(String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(program).resolveSibling("weave").toString());
         command.add("--http-addr=127.0.0.1:" + WeavedStatus.HTTP_PORT);
         command.addAll(List.of(arguments));
-        host.output(command.toArray(String[]::new));
+        return command;
     }
 }

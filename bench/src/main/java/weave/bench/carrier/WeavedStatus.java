@@ -23,6 +23,7 @@ public final class WeavedStatus {
     private static final String AFTER_PATH =
             " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
     private static final Pattern CIPHER = Pattern.compile("\"cipher\" *: *\"([^\"]+)\"");
+    private static final Pattern ENCRYPTED = Pattern.compile(" established +encrypted ");
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -47,6 +48,17 @@ public final class WeavedStatus {
                     Patience.SOON,
                     () -> "no connection over " + overlay + ": " + connections(host).strip(),
                     () -> isCarriedBy(overlay, connections(host)));
+        }
+    }
+
+    /** Waits until both daemons have an encrypted connection. */
+    static void awaitEncryption(Lab lab) {
+        for (Side side : Side.values()) {
+            Namespace host = lab.host(side);
+            Patience.until(
+                    Patience.SOON,
+                    () -> "no encrypted connection: " + connections(host).strip(),
+                    () -> ENCRYPTED.matcher(connections(host)).find());
         }
     }
 
