@@ -1,5 +1,6 @@
 package weave.gossip.membership;
 
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -42,6 +43,24 @@ class MembershipLogTest {
 
         assertEquals(deputy.publicKey(), roster.holderOf(name(1)).orElseThrow().key());
         assertEquals(Member.Status.ADMINISTRATOR, roster.administrators().getFirst().status());
+    }
+
+    @Test
+    void shouldVoidAllThatRestsOnACertificateWhenItFollowsTheLastValidRecord() throws Exception {
+        LogRecord term = chain.certify(deputy.publicKey(), name(1), true);
+        TestRecords own = new TestRecords(deputy, term, term);
+        LogRecord valid = own.certify(anyKey(), name(2), false);
+        SigningKey puppet = SigningKey.generate(random);
+        LogRecord voidTerm = own.certify(puppet.publicKey(), name(3), true);
+        TestRecords late = new TestRecords(puppet, voidTerm, voidTerm);
+        late.certify(anyKey(), name(4), false);
+        late.add(new Statement.Revocation(valid.certificate().key(), List.of()));
+        Membership host = open(chain, own, late);
+
+        chain.add(new Statement.Revocation(deputy.publicKey(), List.of(valid.id())));
+        host.merge(chain.all);
+
+        assertEquals(Set.of(name(1), name(3), name(4)), host.roster().revokedNames());
     }
 
     @Test

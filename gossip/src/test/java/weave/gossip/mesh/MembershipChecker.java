@@ -53,6 +53,9 @@ final class MembershipChecker {
         if (!events.containsKey(record) && !isRelisting(record)) {
             assertNotNull(expected, () -> "nobody has asked for " + record);
             expected.record = record;
+            if (expected.authority == null) {
+                expected.authority = events.get(record.term());
+            }
             events.put(record, expected);
             founding = founding == null ? expected : founding;
             expected = null;
@@ -99,7 +102,7 @@ final class MembershipChecker {
     private void checkConnections(TestMember host) {
         MembershipModel view = viewOf(host);
         for (MeshMembership.Neighbour it : host.peer.router.membership().neighbours()) {
-            MemberKey key = it.key().orElseThrow();
+            MemberKey key = it.key().orElseThrow(() -> new AssertionError(host + " keeps " + it));
             assertFalse(view.isRevoked(key), () -> host + " keeps revoked " + it);
             assertTrue(
                     view.isLive(key) || mayBeAhead(view, key),
@@ -168,7 +171,8 @@ final class MembershipChecker {
         }
         for (Event lost : events.values()) {
             if (lost.invitation != null && it.key().equals(lost.subject)) {
-                Event again = new Event(MembershipModel.Kind.ADMIT, lost.authority);
+                Event again = new Event(MembershipModel.Kind.ADMIT, events.get(record.term()));
+                assertTrue(again.isBy(lost.authority.subject), "relisted by another");
                 again.record = record;
                 again.subject = lost.subject;
                 again.name = lost.name;

@@ -114,7 +114,7 @@ final class MembershipHistory {
             checker.started(host);
         }
         TestMember founder = hosts.getFirst().found();
-        checker.expect(certificate(Kind.APPOINT, null, founder.identity.key(), founder));
+        checker.expect(certificate(Kind.APPOINT, founder.identity.key(), founder));
         checker.eventOf(founder.identity.founding());
         for (TestMember host : hosts.subList(1, NAMES - 1)) {
             invite(any(administrators()).orElseThrow());
@@ -126,7 +126,7 @@ final class MembershipHistory {
     private void step() {
         TestMember host = any(hosts).orElseThrow();
         backups.get(host).add(host.saved);
-        switch (random.nextInt(24)) {
+        switch (random.nextInt(25)) {
             case 0, 1 -> asAdministrator(this::invite);
             case 2, 3, 4 -> any(tokens).ifPresent(token -> join(outsider(), token));
             case 5, 6, 7 -> asAdministrator(issuer -> inviteAndJoin(outsider(), issuer));
@@ -144,6 +144,7 @@ final class MembershipHistory {
                 note("wrong clock", host);
             }
             case 22 -> stop(host);
+            case 23 -> asAdministrator(this::fork);
             default -> settle();
         }
     }
@@ -187,18 +188,20 @@ final class MembershipHistory {
         }
         SigningKey key = SigningKey.generate(random);
         Kind kind = token.terms().isForAdministrator() ? Kind.APPOINT : Kind.ADMIT;
-        // The answer must not race with records that are under way.
         pass(0.5);
-        Event event = certificate(kind, eventBy(issuer, kind).authority, key, host);
+        Event event = certificate(kind, key, host);
         event.invitation = token.event();
         Optional<Refusal> before = predict(host, token);
+        List<LogRecord> known = issuer.saved;
         checker.expect(event);
         JoinOutcome outcome = host.request(token.value(), key, host.peer.name, false);
         checker.viewOf(issuer);
         checker.expect(null);
+        // Records that arrive during the request can change the answer.
+        boolean isPredictable = issuer.saved.size() == known.size() + (event.record == null ? 0 : 1);
         if (outcome instanceof JoinOutcome.Accepted accepted) {
             note("joined", host, issuer, key.publicKey().abbreviated());
-            assertEquals(Optional.empty(), before);
+            assertTrue(before.isEmpty() || !isPredictable, () -> "admitted despite " + before);
             assertTrue(!spent.contains(token), "a token has admitted two keys");
             if (!token.terms().isReusable()) {
                 spent.add(token);
@@ -209,7 +212,8 @@ final class MembershipHistory {
         } else {
             Refusal reason = ((JoinOutcome.Refused) outcome).reason();
             note(reason.code(), host, issuer);
-            assertEquals(before.or(() -> predict(host, token)), Optional.of(reason));
+            List<Optional<Refusal>> expected = List.of(before, predict(host, token));
+            assertTrue(expected.contains(Optional.of(reason)) || !isPredictable, expected::toString);
         }
     }
 
@@ -344,6 +348,14 @@ final class MembershipHistory {
         }
     }
 
+    /** An administrator signs before it has caught up. */
+    private void fork(TestMember author) {
+        restart(author);
+        if (administrators().contains(author)) {
+            invite(author);
+        }
+    }
+
     private void dial(Link link) {
         if (!link.from().peer.name.equals(link.to().peer.name)) {
             links.add(link);
@@ -413,11 +425,11 @@ final class MembershipHistory {
 
     private Event eventBy(TestMember author, Kind kind) {
         List<Event> appointments = checker.viewOf(author).appointmentsOf(author.key());
-        return new Event(kind, appointments.isEmpty() ? null : appointments.getFirst());
+        return new Event(kind, appointments.getFirst());
     }
 
-    private static Event certificate(Kind kind, Event authority, SigningKey key, TestMember host) {
-        Event event = new Event(kind, authority);
+    private static Event certificate(Kind kind, SigningKey key, TestMember host) {
+        Event event = new Event(kind, null);
         event.subject = key.publicKey();
         event.name = host.peer.name;
         return event;

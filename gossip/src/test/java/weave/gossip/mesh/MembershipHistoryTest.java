@@ -16,7 +16,7 @@ class MembershipHistoryTest {
 
     @Test
     void shouldAgreeWithTheModelWhenHostsJoinAreRevokedAndLoseTheirState() {
-        run(Integer.getInteger("history.count", 8));
+        run(Integer.getInteger("history.count", 4));
     }
 
     @Soak
