@@ -57,6 +57,16 @@ class WeaveBenchIT {
         assertTrue(BenchRun.median(results.get("figures"), "weaved", "idle-cpu") < 100);
     }
 
+    @Test
+    void shouldCompareMembersWithAPasswordWhenTheHostsJoinByAToken() throws Exception {
+        bench.start("compare", "--small", "--members", "--measure=tcp");
+        JsonNode figures = bench.results().get("figures");
+        for (String variant : List.of("weaved", "esp")) {
+            assertTrue(BenchRun.median(figures, variant + "-members", "tcp") > 0);
+            assertTrue(BenchRun.median(figures, variant + "-password", "tcp") > 0);
+        }
+    }
+
     /** Beside the references that every host of tests has. */
     @Test
     @Timeout(2700)
