@@ -78,7 +78,7 @@ final class CompareCommand implements Runnable {
             description =
                     "Join each variant's hosts by weave invite and weave join, and compare against"
                             + " the same variants with a password, instead of all installed"
-                            + " references. [weaved=--datapath=sleeve, esp=--datapath=vxlan]")
+                            + " references.")
     private boolean members;
 
     @Mixin private TrafficOptions traffic;

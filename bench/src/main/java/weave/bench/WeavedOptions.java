@@ -23,9 +23,6 @@ final class WeavedOptions {
      */
     static final String VXLAN = "vxlan=--datapath=vxlan --mtu=1450";
 
-    /** The variant in the kernel, with an MTU that leaves room for encryption. */
-    private static final String ESP = "esp=--datapath=vxlan";
-
     private static final Pattern NAMES = Pattern.compile("[A-Za-z0-9][A-Za-z0-9.-]*");
 
     @Spec(Spec.Target.MIXEE)
@@ -58,7 +55,7 @@ final class WeavedOptions {
 
     /** Each variant with hosts that join by a token. */
     List<Carrier> members() {
-        return map((name, flags) -> encrypted(name + "-members", flags).joining(), SLEEVE, ESP);
+        return map((name, flags) -> encrypted(name + "-members", flags).joining(), SLEEVE);
     }
 
     /** The variants of {@link #members}, with a password instead. */
@@ -69,11 +66,10 @@ final class WeavedOptions {
                     all.add("--password=wh4tever");
                     return encrypted(name + "-password", all);
                 },
-                SLEEVE,
-                ESP);
+                SLEEVE);
     }
 
-    /** A fall back to sleeve would go unnoticed if both sides of a ratio had one. */
+    /** A fallback to sleeve would go unnoticed if both sides of a ratio had one. */
     private Weaved encrypted(String name, List<String> flags) {
         return flags.contains("--datapath=vxlan")
                 ? Weaved.fast(name, weaved.path(), flags)

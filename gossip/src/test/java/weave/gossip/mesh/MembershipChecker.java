@@ -54,7 +54,7 @@ final class MembershipChecker {
             assertNotNull(expected, () -> "nobody has asked for " + record);
             expected.record = record;
             if (expected.authority == null) {
-                expected.authority = events.get(record.term());
+                expected.authority = termOf(record);
             }
             events.put(record, expected);
             founding = founding == null ? expected : founding;
@@ -164,6 +164,14 @@ final class MembershipChecker {
         return certified().stream().filter(other -> keys.contains(other.key())).toList();
     }
 
+    /** Returns {@code null} for the founding record. */
+    private Event termOf(LogRecord record) {
+        return events.values().stream()
+                .filter(it -> it.record.id().equals(record.term()))
+                .findAny()
+                .orElse(null);
+    }
+
     /** The one record that needs no command: an issuer repeats a certificate that it has lost. */
     private boolean isRelisting(LogRecord record) {
         if (!(record.statement() instanceof Statement.Certificate it) || it.isAdministrator()) {
@@ -171,7 +179,7 @@ final class MembershipChecker {
         }
         for (Event lost : events.values()) {
             if (lost.invitation != null && it.key().equals(lost.subject)) {
-                Event again = new Event(MembershipModel.Kind.ADMIT, events.get(record.term()));
+                Event again = new Event(MembershipModel.Kind.ADMIT, termOf(record));
                 assertTrue(again.isBy(lost.authority.subject), "relisted by another");
                 again.record = record;
                 again.subject = lost.subject;

@@ -60,11 +60,10 @@ class WeaveBenchIT {
     @Test
     void shouldCompareMembersWithAPasswordWhenTheHostsJoinByAToken() throws Exception {
         bench.start("compare", "--small", "--members", "--measure=tcp");
-        JsonNode figures = bench.results().get("figures");
-        for (String variant : List.of("weaved", "esp")) {
-            assertTrue(BenchRun.median(figures, variant + "-members", "tcp") > 0);
-            assertTrue(BenchRun.median(figures, variant + "-password", "tcp") > 0);
-        }
+        JsonNode ratio = bench.results().get("ratios").get(0);
+        assertEquals("weaved-members", ratio.get("ours").asText());
+        assertEquals("weaved-password", ratio.get("reference").asText());
+        assertTrue(ratio.get("spread").get("median").asDouble() > 0);
     }
 
     /** Beside the references that every host of tests has. */
