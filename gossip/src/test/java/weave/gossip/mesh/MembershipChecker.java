@@ -251,7 +251,8 @@ final class MembershipChecker {
         /** A host's own record gets a new version with each change of its connections. */
         void checkIfChanged() {
             long version = host.peer.router.peers().self().version();
-            if (host.identity != null && (viewOf(host) != checkedView || version != checkedVersion)) {
+            if (host.identity != null
+                    && (viewOf(host) != checkedView || version != checkedVersion)) {
                 checkedView = viewOf(host);
                 checkedVersion = version;
                 checkConnections(host);

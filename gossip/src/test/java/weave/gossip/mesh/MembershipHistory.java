@@ -198,7 +198,8 @@ final class MembershipHistory {
         checker.viewOf(issuer);
         checker.expect(null);
         // Records that arrive during the request can change the answer.
-        boolean isPredictable = issuer.saved.size() == known.size() + (event.record == null ? 0 : 1);
+        boolean isPredictable =
+                issuer.saved.size() == known.size() + (event.record == null ? 0 : 1);
         if (outcome instanceof JoinOutcome.Accepted accepted) {
             note("joined", host, issuer, key.publicKey().abbreviated());
             assertTrue(before.isEmpty() || !isPredictable, () -> "admitted despite " + before);
@@ -213,7 +214,8 @@ final class MembershipHistory {
             Refusal reason = ((JoinOutcome.Refused) outcome).reason();
             note(reason.code(), host, issuer);
             List<Optional<Refusal>> expected = List.of(before, predict(host, token));
-            assertTrue(expected.contains(Optional.of(reason)) || !isPredictable, expected::toString);
+            assertTrue(
+                    expected.contains(Optional.of(reason)) || !isPredictable, expected::toString);
         }
     }
 

@@ -20,8 +20,8 @@ import weave.gossip.membership.MemberKey;
 
 /**
  * Who is a member for a host that knows some events, by the rules of docs/protocol/membership.md.
- * An event is what an administrator was asked to do. Its record supplies only its seniority, and for
- * a join the term of the issuer.
+ * An event is what an administrator was asked to do. Its record supplies only its seniority, and
+ * for a join the term of the issuer.
  */
 final class MembershipModel {
     enum Kind {
