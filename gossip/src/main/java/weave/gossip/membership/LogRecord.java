@@ -10,7 +10,8 @@ import java.util.List;
  * A signed statement, and its place in the hash chain of its author. Immutable.
  *
  * <pre>
- *  | term (32) | previous (32) | clock (8) | time (8) | kind (1) | length (2) | body | signature (64) |
+ *  | term (32) | previous (32) | clock (8) | time (8) |
+ *  | kind (1) | length (2) | body | signature (64) |
  * </pre>
  */
 public final class LogRecord {

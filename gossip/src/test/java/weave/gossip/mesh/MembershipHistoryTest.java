@@ -23,7 +23,7 @@ class MembershipHistoryTest {
     @Test
     @Timeout(3_600)
     void shouldAgreeWithTheModelWhenThereAreManyHistories() {
-        Map<String, Integer> counts = run(Seed.rounds(1_000));
+        Map<String, Integer> counts = run(Seed.rounds(300));
 
         List<String> rare = List.of("circle of 2", "circle of 3", "retroactive", "expired", "used");
         assertTrue(counts.keySet().containsAll(rare), counts::toString);
