@@ -68,6 +68,7 @@ class MembershipVectorsTest {
         put("T(acceptor)", hashes.ofAcceptor());
         put("token proof", request.proof());
         put("request signature", request.signature());
+        put("issuer proof", admin.proveIssuer(token.id(), hashes.ofAcceptor()));
         put(
                 "member's signature as dialler",
                 MemberProof.of(member, true, hashes.ofDialler()).signature());
