@@ -12,7 +12,7 @@ public interface MeshMembership {
      * One connected peer.
      *
      * @param key the key that it has proved, if that is a member's
-     * @param isOfAnotherNetwork whether it has proved a key with another network's certificate
+     * @param isOfAnotherNetwork whether it has proved a key of a network that this host is not in
      * @param sharesPassword whether a password would admit it without a certificate
      */
     record Neighbour(

@@ -143,7 +143,7 @@ final class Introducer {
     private boolean isTurnedAway(IntroductionResult.Done done) throws MeshException {
         if (member.refusal().isPresent()) {
             Refusal reason = member.refusal().get();
-            farewell = new MeshException("refused: " + reason.text(), CloseCause.REFUSED);
+            farewell = new MeshException(Refusal.BY_THIS_HOST + reason.text(), CloseCause.REFUSED);
             if (outbound) {
                 send(done, new MembershipMessage.Refused(reason));
                 throw farewell;

@@ -152,6 +152,11 @@ final class MemberConnections implements MeshMembership {
 
     private void added(List<LogRecord> records) {
         boolean isUrgent = records.stream().anyMatch(this::isUrgent);
+        List<LogRecord> cuts =
+                records.stream().filter(it -> it.statement() instanceof Statement.Cut).toList();
+        if (!cuts.isEmpty()) {
+            neighbours.all().forEach(it -> it.authentication().session().serveNotice(cuts));
+        }
         apply(isUrgent);
         announcement.request();
         if (isUrgent) {

@@ -115,6 +115,16 @@ final class MemberSession {
         }
     }
 
+    /**
+     * Sends new cuts to a member that they expel. An honest administrator then stops signing, and
+     * so cannot revoke its revoker in turn.
+     */
+    void serveNotice(List<LogRecord> cuts) {
+        if (synchronised != null && verdict().refusal().isPresent()) {
+            send(new MembershipMessage.Records(cuts));
+        }
+    }
+
     /** Lets go of the connection. The verdict is still needed after it has ended. */
     void close() {
         sender = _ -> {};

@@ -195,6 +195,22 @@ class MembershipTest {
     }
 
     @Test
+    void shouldSignNoMoreWhenAnAdministratorIsRevokedWhileConnected() throws MembershipException {
+        List<TestMember> mesh = members(2);
+        TestMember senior = mesh.get(0);
+        TestMember junior = mesh.get(1);
+        senior.admin().promote(senior.entryOf(junior));
+        loop.runSeconds(1);
+
+        junior.admin().revoke(junior.entryOf(senior));
+        loop.runSeconds(1);
+
+        assertEquals(Member.Status.REVOKED, senior.entryOf(senior).status());
+        assertThrows(
+                MembershipException.class, () -> senior.admin().revoke(senior.entryOf(junior)));
+    }
+
+    @Test
     void shouldKeepEveryConnectionWhenAPasswordMeshMovesToIdentities() throws Exception {
         List<TestMember> mesh = IntStream.rangeClosed(1, 4).mapToObj(this::host).toList();
         mesh.forEach(host -> host.peer.router.useKeyring(Keyring.of(new byte[] {1})));

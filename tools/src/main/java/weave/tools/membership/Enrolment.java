@@ -90,9 +90,8 @@ final class Enrolment {
     }
 
     private void requireFreeToFound() {
-        List<MeshMembership.Neighbour> neighbours = mesh.membership().neighbours();
         List<String> members =
-                neighbours.stream()
+                mesh.membership().neighbours().stream()
                         .filter(MeshMembership.Neighbour::isOfAnotherNetwork)
                         .map(MeshMembership.Neighbour::nickName)
                         .toList();
@@ -102,18 +101,7 @@ final class Enrolment {
                             + Listing.some(members)
                             + "; run `weave invite` on its administrator, and `weave join` here");
         }
-        List<String> open =
-                neighbours.stream()
-                        .filter(it -> !it.isEncrypted())
-                        .map(MeshMembership.Neighbour::nickName)
-                        .toList();
-        if (!open.isEmpty() && !config.passwords().isTransition()) {
-            throw conflict(
-                    "this would cut off the unencrypted peers ("
-                            + Listing.some(open)
-                            + "); first restart weaved on every host with --encryption-transition,"
-                            + " and remove that flag when all have joined");
-        }
+        UnencryptedPeers.requireNoneCutOff(mesh, config, _ -> false);
     }
 
     private CompletableFuture<Membership> adopt(HostIdentity identity) {

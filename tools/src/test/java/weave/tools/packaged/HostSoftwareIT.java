@@ -137,9 +137,11 @@ class HostSoftwareIT {
     @Test
     @Soak
     void shouldCapturePlaintextWhenTheHostsHaveNotJoined() {
-        host1.run(INSTALL + START_CAPTURE + attach("box1"));
-        host2.run(INSTALL + "weave connect host1");
-        await(host2, "weave status connections | grep established");
+        host1.run(START_FIREWALLD + INSTALL + START_CAPTURE + attach("box1"));
+        host1.run("firewall-cmd --add-service=weaved");
+        host2.run(INSTALL + START_UFW + "ufw allow weaved; weave connect host1");
+        // Members use VXLAN only on a kernel with ESP.
+        await(host2, "weave status connections | grep 'established.*fastdp'");
         host2.run(attach("box2") + serve("box2"));
         await(host1, fetch("box1", "box2.weave.local"));
 

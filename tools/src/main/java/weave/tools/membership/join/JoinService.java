@@ -20,7 +20,7 @@ import weave.gossip.mesh.MeshStatus;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.report.ReportJson;
-import weave.tools.membership.Listing;
+import weave.tools.membership.UnencryptedPeers;
 import weave.tools.mesh.PeersService;
 import weave.tools.support.TerminalText;
 import weave.tools.support.http.Body;
@@ -136,7 +136,8 @@ public final class JoinService implements Service {
                     Response.SERVICE_UNAVAILABLE, "weaved is still starting; see weave status");
         }
         NetworkFacts theirs = factsIn(request);
-        requireNoneCutOff(request.one("issuer", "a peer name"));
+        String issuer = request.one("issuer", "a peer name");
+        UnencryptedPeers.requireNoneCutOff(mesh, config, name -> name.toString().equals(issuer));
         Optional<String> mismatch = theirs.mismatch(facts(Optional.empty()));
         if (mismatch.isPresent()) {
             throw conflict(mismatch.get());
@@ -145,22 +146,6 @@ public final class JoinService implements Service {
                 ipam.flatMap(own -> theirs.ring().flatMap(own::prepareJoin))
                         .map(objection -> Response.refusal(ADDRESS_CONFLICT, objection))
                         .orElse(Response.text(Response.OK, "")));
-    }
-
-    /** The connection to the issuer is made again, encrypted. */
-    private void requireNoneCutOff(String issuer) {
-        List<String> open =
-                mesh.membership().neighbours().stream()
-                        .filter(it -> !it.isEncrypted() && !it.name().toString().equals(issuer))
-                        .map(Neighbour::nickName)
-                        .toList();
-        if (!open.isEmpty() && !config.passwords().isTransition()) {
-            throw conflict(
-                    "this would cut off the unencrypted peers ("
-                            + Listing.some(open)
-                            + "); first restart weaved on every host with --encryption-transition,"
-                            + " and remove that flag when all have joined");
-        }
     }
 
     private CompletionStage<Response> cancel(Request request) {

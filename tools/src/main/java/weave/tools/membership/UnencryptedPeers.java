@@ -1,0 +1,35 @@
+package weave.tools.membership;
+
+import java.util.List;
+import java.util.function.Predicate;
+import weave.core.peer.PeerName;
+import weave.gossip.membership.MeshMembership;
+import weave.gossip.mesh.MeshRouter;
+import weave.tools.daemon.config.NodeConfig;
+
+/** Keeps a host from becoming a member if that would cut off its unencrypted neighbours. */
+public final class UnencryptedPeers {
+    private UnencryptedPeers() {}
+
+    /**
+     * On the control loop.
+     *
+     * @param isMember selects the neighbours that will connect again, encrypted
+     * @throws RefusalException with the remedy
+     */
+    public static void requireNoneCutOff(
+            MeshRouter mesh, NodeConfig config, Predicate<PeerName> isMember) {
+        List<String> open =
+                mesh.membership().neighbours().stream()
+                        .filter(it -> !it.isEncrypted() && !isMember.test(it.name()))
+                        .map(MeshMembership.Neighbour::nickName)
+                        .toList();
+        if (!open.isEmpty() && !config.passwords().isTransition()) {
+            throw Enrolment.conflict(
+                    "this would cut off the unencrypted peers ("
+                            + Listing.some(open)
+                            + "); first restart weaved on every host with --encryption-transition,"
+                            + " and remove that flag when all have joined");
+        }
+    }
+}
