@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,7 +35,7 @@ public final class Connector {
     private final Neighbours neighbours;
     private final Acceptor acceptor;
     private final Reconnector reconnector;
-    private final Set<MeshConnection> live = new HashSet<>();
+    private final Set<MeshConnection> live = new LinkedHashSet<>();
 
     /** By target, the last dial while it waits for a TCP connection. */
     private final Map<String, Dial> connecting = new HashMap<>();
