@@ -55,7 +55,7 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
     private final Set<InetAddress> expelled = new HashSet<>();
 
     /** The tasks of {@link #afterGrace} that have not run, with their addresses. Same thread. */
-    private final Map<Runnable, InetAddress> waiting = new IdentityHashMap<>();
+    private final IdentityHashMap<Runnable, InetAddress> waiting = new IdentityHashMap<>();
 
     private volatile Consumer<InetAddress> expelledListener = _ -> {};
     private volatile Consumer<List<LostPeer>> lostListener = _ -> {};

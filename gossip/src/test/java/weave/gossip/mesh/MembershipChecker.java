@@ -31,7 +31,7 @@ import weave.gossip.mesh.MembershipModel.Event;
  */
 final class MembershipChecker {
     private final Map<LogRecord, Event> events = new HashMap<>();
-    private final Map<List<LogRecord>, MembershipModel> views = new IdentityHashMap<>();
+    private final IdentityHashMap<List<LogRecord>, MembershipModel> views = new IdentityHashMap<>();
 
     /** The running hosts. */
     private final Map<TestMember, Probe> probes = new LinkedHashMap<>();
