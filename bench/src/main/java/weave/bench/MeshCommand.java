@@ -123,7 +123,12 @@ final class MeshCommand implements Runnable {
             LOG.setLevel(Level.WARNING);
             out.println();
             List<Integer> sizes = small ? List.of(SMALL) : peers;
-            return members ? compareFormation(sizes, out) : measure(sizes, out);
+            if (members) {
+                var comparisons = compareFormation(sizes, out);
+                return comparisons;
+            }
+            List<MeshFigures> figures = measure(sizes, out);
+            return figures;
         });
     }
 

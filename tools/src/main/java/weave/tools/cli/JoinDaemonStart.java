@@ -6,9 +6,7 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import weave.core.peer.PeerName;
 import weave.gossip.membership.HostIdentity;
@@ -18,8 +16,10 @@ import weave.tools.cli.client.ControlDeniedException;
 import weave.tools.cli.client.MembersClient;
 import weave.tools.daemon.NodeName;
 import weave.tools.daemon.NodeState;
+import weave.tools.daemon.StartRefusal;
 import weave.tools.daemon.config.IdentitySettings;
 import weave.tools.membership.IdentityFile;
+import weave.tools.membership.InterimIdentity;
 import weave.tools.membership.join.IssuerClient;
 import weave.tools.membership.join.JoinException;
 import weave.tools.membership.join.Remedies;
@@ -93,7 +93,7 @@ final class JoinDaemonStart {
         if (identityIn(file).filter(it -> it.certificate().name().equals(name)).isPresent()) {
             return false;
         }
-        HostIdentity interim = HostIdentity.found(name, "", Instant.now(), new SecureRandom());
+        HostIdentity interim = InterimIdentity.create(name);
         IssuerClient.Answer answer =
                 new IssuerClient(token, name, "", weave::complain).preview(interim.key());
         Remedies.accepted(answer.outcome(), answer.given(), name);
@@ -113,6 +113,7 @@ final class JoinDaemonStart {
                     "cannot write %s: %s; repair that, and repeat the command"
                             .formatted(file.path(), FileTrouble.reason(e)));
         }
+        new StartRefusal(prefix).clear();
         weave.complain("replaced the unusable key in " + file.path());
         return true;
     }

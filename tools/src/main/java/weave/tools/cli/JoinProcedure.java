@@ -90,7 +90,7 @@ final class JoinProcedure {
         try {
             offer = preview(own);
         } catch (JoinException e) {
-            if (isOfNetwork && progress().isListed() && !isOwnKeyRefused) {
+            if (own.isPresent() && progress().isListed() && !isOwnKeyRefused) {
                 weave.complain("the token was not used: " + e.getMessage());
                 return stay();
             }

@@ -23,14 +23,15 @@ final class MemberNames {
 
     /**
      * Finds the member with a nickname, peer name or key prefix. Keys that are not revoked take
-     * precedence.
+     * precedence, and of revoked ones the latest.
      *
      * @throws RefusalException unless there is exactly one
      */
     static Member find(Roster roster, String text) {
         List<Member> all = roster.members().stream().filter(it -> matches(it, text)).toList();
         List<Member> current = all.stream().filter(it -> !roster.isRevoked(it.key())).toList();
-        List<Member> found = current.isEmpty() ? all : current;
+        List<Member> found =
+                current.isEmpty() ? all.reversed().stream().limit(1).toList() : current;
         if (found.isEmpty()) {
             String shown = text.contains(JoinToken.PREFIX) ? "a token" : TerminalText.oneLine(text);
             throw new RefusalException(

@@ -44,6 +44,14 @@ final class MembershipFindings {
     }
 
     private static Optional<Finding> ended(Membership own) {
+        if (InterimIdentity.isInUse(own)) {
+            return Optional.of(
+                    Finding.fail(
+                            "MembershipEnded",
+                            own.identity().certificate().name().toString(),
+                            "this host has only the interim key of an unfinished `weave join`",
+                            "repeat `weave join` here"));
+        }
         return MemberNames.self(own)
                 .filter(self -> !self.isLive())
                 .map(self ->

@@ -184,9 +184,16 @@ class JoinIT {
                 clone.run(List.of("env", "WEAVE_CONFIG=" + conf, Host.WEAVE, "join", token)),
                 "weaved can start again");
         clone.start();
+        assertTrue(clone.get("/status").contains("repeat `weave join` here"));
         assertJoined(weave(clone, "join", token));
 
         clone.awaitConnectedTo(issuer, original);
+        Files.delete(clone.folder().resolve("weaveidentity"));
+        assertRefused(weave(clone, "join", token), "if this host has lost its key");
+        weave(issuer, "revoke", "clone").orFail();
+        assertJoined(weave(clone, "join", token));
+        weave(issuer, "revoke", "clone").orFail();
+        assertTrue(weave(issuer, "revoke", "clone").orFail().contains("revoked already"));
     }
 
     private static void behindNat(Host inside, NetworkNamespace router) {

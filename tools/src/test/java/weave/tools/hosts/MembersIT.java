@@ -68,6 +68,7 @@ class MembersIT {
         one.weave("invite", "--withdraw=" + token).orFail();
         assertFalse(one.weave("revoke", "two").stderr().contains("warning"));
         awaitStatus(two, "Membership(Refused|Ended) \\(fail\\)");
+        assertFalse(two.get("/status").contains("weave rmpeer"));
         assertFound("two .* revoked by one .* ago", one.weave("members", "--all").orFail());
         assertFound("one +revoke two", one.weave("members", "--records").orFail());
         assertFound("\"Role\": \"revoked\"", one.weave("members", "--all", "--json").orFail());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -70,6 +71,12 @@ class SubcommandsIT {
             assertEquals(1, one.weaveProcess(command).exit(), "there is no proxy");
             arguments.put(command, "");
         }
+        for (String line : List.of("invite --list", "join nonsense", "members", "revoke two")) {
+            String[] words = line.split(" ");
+            assertEquals(1, one.weaveProcess(words).exit(), "the host is no member");
+            arguments.put(words[0], "");
+        }
+
         // Whoever adds a command adds it here, too.
         String commands =
                 one.weaveProcess("--help").orFail().replaceFirst("(?s).*\nCommands:\n", "");

@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.IpamStatus;
+import weave.gossip.membership.MeshMembership;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.MeshStatus;
 import weave.gossip.mesh.NettyControlLoop;
@@ -77,9 +78,22 @@ public final class NodeFindings {
                 own,
                 status,
                 mtus.own(),
-                absent.list(),
+                isExpelled() ? List.of() : absent.list(),
                 mesh.unattended().all(),
                 neighbours::peerAt);
+    }
+
+    /** Such a host cannot tell whether the others run, and must not advise removing them. */
+    private boolean isExpelled() {
+        MeshMembership members = mesh.membership();
+        boolean isRefused =
+                members.rejection().isPresent()
+                        && members.neighbours().stream().allMatch(it -> it.key().isEmpty());
+        return isRefused
+                || members.current()
+                        .flatMap(own -> own.roster().member(own.identity().key().publicKey()))
+                        .filter(member -> !member.isLive())
+                        .isPresent();
     }
 
     /** Those of the connected peers. */
