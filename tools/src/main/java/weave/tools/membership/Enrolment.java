@@ -115,6 +115,7 @@ final class Enrolment {
         IdentityFile file = new IdentityFile(config.identity().file());
         try {
             file.write(identity);
+            config.identity().markInUse();
         } catch (IOException e) {
             throw new RefusalException(
                     Response.SERVICE_UNAVAILABLE,

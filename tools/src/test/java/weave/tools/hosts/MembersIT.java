@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -232,6 +233,26 @@ class MembersIT {
         Result revoked = one.weave("revoke", "two", "--last-record=" + last.substring(0, 16));
         assertFound("must join again: three", revoked.stderr());
         awaitStatus(hosts.getLast(), "Membership(Refused|Ended) \\(fail\\)");
+    }
+
+    @Soak
+    @Test
+    void shouldResumeAsAMemberWhenTheFirstHandoverFails() throws Exception {
+        Host host = lab.host("one").keepMounts();
+        Path file = Files.writeString(host.folder().resolve("passwords"), "long-enough-for-a-test");
+        String passwords = "--password-file=" + file;
+        host.start("--handover", passwords);
+        invite(host, "--address=192.0.2.1");
+        Files.writeString(file, "");
+
+        try (ServerSocket taken = host.namespace().call(() -> new ServerSocket(0))) {
+            String metrics = "--metrics-addr=127.0.0.1:" + taken.getLocalPort();
+            assertEquals(1, host.startSuccessor("--handover", passwords, metrics).waitFor());
+        }
+
+        host.awaitLog("the new daemon did not start", Host.SOON);
+        host.awaitAnswers();
+        assertFound("this host", host.weave("members").orFail());
     }
 
     @Soak

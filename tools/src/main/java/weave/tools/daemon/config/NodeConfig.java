@@ -99,7 +99,7 @@ public record NodeConfig(
                 .build();
     }
 
-    /** Whether the daemon starts with a password or an identity. It can gain an identity later. */
+    /** Whether a node starts with a password or an identity. It can gain an identity later. */
     public boolean isEncrypted() {
         return password != null || passwords.file().isPresent() || identity.isInUse();
     }
