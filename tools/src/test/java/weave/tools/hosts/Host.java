@@ -431,13 +431,10 @@ final class Host implements AutoCloseable {
         return Long.parseLong(found.group(1));
     }
 
-    /** How many files the daemon has open. */
-    long openFiles() {
-        try (var files = Files.list(Path.of("/proc/" + pid() + "/fd"))) {
-            return files.count();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** How many sockets the daemon has open. */
+    long openSockets() {
+        String list = run(List.of("ls", "-l", "/proc/" + pid() + "/fd")).stdout();
+        return list.lines().filter(line -> line.contains("-> socket:")).count();
     }
 
     private String proc(String file) {

@@ -34,7 +34,7 @@ class HostileTrafficIT {
     private static final int RECORDED = 200;
     // What a JVM may grow by without having kept anything of what was thrown at it.
     private static final long GROWTH_KIB = 150_000;
-    private static final int GROWTH_FILES = 20;
+    private static final int GROWTH_SOCKETS = 20;
     private static final long TRANSFER_BYTES = 10_000_000;
     private static final Pattern PING_COUNTS =
             Pattern.compile("(\\d+) packets transmitted, (\\d+) received");
@@ -224,7 +224,9 @@ class HostileTrafficIT {
         startHosts("known to two of three");
         List<String> before = established();
         long memory = one.residentKib();
-        long files = one.openFiles();
+        // Not all descriptors: the daemon may still be loading the container's BPF programs.
+        long sockets = one.openSockets();
+        assertTrue(sockets > 0);
         stranger.namespace()
                 .call(() -> {
                     for (int i = 0; i < HANDSHAKES; i++) {
@@ -234,9 +236,9 @@ class HostileTrafficIT {
                 });
         left.awaitReaches(right, Host.SOON);
         Await.until(
-                () -> "files are closed: " + files + " before, now " + one.openFiles(),
+                () -> "sockets are closed: " + sockets + " before, now " + one.openSockets(),
                 Host.SOON,
-                () -> one.openFiles() < files + GROWTH_FILES);
+                () -> one.openSockets() < sockets + GROWTH_SOCKETS);
         assertEquals(before, established());
         assertTrue(one.residentKib() < memory + GROWTH_KIB, memory + " to " + one.residentKib());
         Traffic.tcpBothWays(left, right, TRANSFER_BYTES);
