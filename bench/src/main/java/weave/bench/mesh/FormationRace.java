@@ -22,7 +22,7 @@ public final class FormationRace {
 
     /**
      * @param degree the average number of a peer's connections, even
-     * @param progress is told what is going on
+     * @param progress receives progress messages
      */
     public static FormationFigures run(
             int peers, int degree, int rounds, Consumer<String> progress) {

@@ -47,6 +47,11 @@ public final class Membership {
         return roster;
     }
 
+    /** The length of all records together. */
+    public int logBytes() {
+        return log.bytes();
+    }
+
     /** The commands of an administrator. Each refuses on any other host. */
     public Administration administration() {
         return new Administration(this, log, clock);

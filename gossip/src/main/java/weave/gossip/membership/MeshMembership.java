@@ -49,7 +49,7 @@ public interface MeshMembership {
      */
     void onChange(Runnable listener);
 
-    /** Sets the source of the facts that a host with a valid token is told before it joins. */
+    /** Sets the source of the facts that this host sends to a caller with a valid token. */
     void describeNetworkBy(Supplier<Map<String, String>> facts);
 
     List<Neighbour> neighbours();

@@ -68,7 +68,7 @@ final class Authentication {
         return proofs == null && session.predatesMembership();
     }
 
-    /** The reason for closing a connection that is not valid. A refused member is told. */
+    /** The reason for closing a connection that is not valid. Sends it to a refused member. */
     MeshException reject() {
         Optional<Refusal> refusal = session.verdict().refusal();
         refusal.ifPresent(session::refuse);

@@ -57,7 +57,7 @@ final class Enrolment {
         if (mesh.membership().current().isPresent()) {
             return CompletableFuture.completedFuture(mesh.membership().current().get());
         }
-        requireNoCluster();
+        EnrolmentChecks.requireNoCluster(config);
         requireFreeToFound();
         return adopt(
                 HostIdentity.found(
@@ -66,14 +66,15 @@ final class Enrolment {
 
     /** Replaces any earlier identity. */
     CompletableFuture<Membership> install(HostIdentity identity) {
-        requireNoCluster();
+        EnrolmentChecks.requireNoCluster(config);
         if (!identity.certificate().name().equals(mesh.name())) {
-            throw conflict(
+            throw EnrolmentChecks.conflict(
                     "the certificate is for peer %s, but this host is %s"
                             .formatted(identity.certificate().name(), mesh.name()));
         }
         if (!change.isDone()) {
-            throw conflict("another `weave invite` or `weave join` is in progress; try again");
+            throw EnrolmentChecks.conflict(
+                    "another `weave invite` or `weave join` is in progress; try again");
         }
         return adopt(identity);
     }
@@ -83,12 +84,6 @@ final class Enrolment {
         return !change.isDone();
     }
 
-    private void requireNoCluster() {
-        if (config.isKubernetesNode()) {
-            throw conflict("a Kubernetes cluster has no members; it uses --password-file");
-        }
-    }
-
     private void requireFreeToFound() {
         List<String> members =
                 mesh.membership().neighbours().stream()
@@ -96,12 +91,12 @@ final class Enrolment {
                         .map(MeshMembership.Neighbour::nickName)
                         .toList();
         if (!members.isEmpty()) {
-            throw conflict(
+            throw EnrolmentChecks.conflict(
                     "this mesh has a network already, with "
                             + Listing.some(members)
                             + "; run `weave invite` on its administrator, and `weave join` here");
         }
-        UnencryptedPeers.requireNoneCutOff(mesh, config, _ -> false);
+        EnrolmentChecks.requireNoneCutOff(mesh, config, _ -> false);
     }
 
     private CompletableFuture<Membership> adopt(HostIdentity identity) {
@@ -138,9 +133,5 @@ final class Enrolment {
         } catch (MembershipException e) {
             throw new IllegalStateException("verified records were refused", e);
         }
-    }
-
-    static RefusalException conflict(String reason) {
-        return new RefusalException(Response.CONFLICT, reason);
     }
 }

@@ -38,7 +38,7 @@ final class MemberNames {
                     Response.NOT_FOUND, "no member is named '" + shown + "'; see `weave members`");
         }
         if (found.size() > 1) {
-            throw Enrolment.conflict(
+            throw EnrolmentChecks.conflict(
                     "'%s' is ambiguous; give one of these keys: %s"
                             .formatted(
                                     text,

@@ -44,7 +44,7 @@ record MemberRoutes(
         return mesh.membership()
                 .current()
                 .orElseThrow(() ->
-                        Enrolment.conflict(
+                        EnrolmentChecks.conflict(
                                 "this host is not a member of a network; found one with `weave"
                                         + " invite`, or join one with `weave join`"));
     }
@@ -53,7 +53,7 @@ record MemberRoutes(
         try {
             change.apply();
         } catch (MembershipException e) {
-            throw Enrolment.conflict(e.getMessage());
+            throw EnrolmentChecks.conflict(e.getMessage());
         }
     }
 
@@ -147,7 +147,7 @@ record MemberRoutes(
 
     private static Member named(Membership own, Request request) {
         if (MemberNames.self(own).isEmpty()) {
-            throw Enrolment.conflict(
+            throw EnrolmentChecks.conflict(
                     "this host has not received the network's records yet; see `weave status"
                             + " connections`");
         }
@@ -161,7 +161,7 @@ record MemberRoutes(
                         .filter(it -> it.id().toString().startsWith(prefix))
                         .toList();
         if (found.size() != 1 || id.length() < RECORD_ID_MIN) {
-            throw Enrolment.conflict(
+            throw EnrolmentChecks.conflict(
                     "--last-record: want the ID of one record, from `weave members --records`");
         }
         return found.getFirst();

@@ -19,7 +19,8 @@ final class MembershipFindings {
 
     private MembershipFindings() {}
 
-    static List<Finding> of(Membership own, MeshMembership mesh, int logBytes) {
+    static List<Finding> of(Membership own, MeshMembership mesh) {
+        int logBytes = own.logBytes();
         List<Finding> findings = new ArrayList<>();
         List<MeshMembership.Neighbour> neighbours = mesh.neighbours();
         boolean isAdmitted = neighbours.stream().anyMatch(it -> it.key().isPresent());

@@ -7,6 +7,7 @@ import weave.gossip.membership.Member;
 import weave.gossip.membership.Membership;
 import weave.tools.daemon.report.FindingLines;
 import weave.tools.daemon.report.ReportSection;
+import weave.tools.support.Plural;
 
 /**
  * The report's section on membership; absent on a host that is no member.
@@ -27,7 +28,7 @@ public record MembershipReport(
         int former,
         int logBytes)
         implements ReportSection {
-    static MembershipReport of(Membership own, LastSeen seen, int logBytes) {
+    static MembershipReport of(Membership own, LastSeen seen) {
         List<Member> all = own.roster().members();
         List<Member> live = all.stream().filter(Member::isLive).toList();
         return new MembershipReport(
@@ -37,7 +38,7 @@ public record MembershipReport(
                 (int) live.stream().filter(it -> seen.isReachable(it.name())).count(),
                 own.roster().administrators().size(),
                 all.size() - live.size(),
-                logBytes);
+                own.logBytes());
     }
 
     @Override
@@ -49,11 +50,8 @@ public record MembershipReport(
     public String overview(FindingLines findings) {
         return "\n        Service: membership\n        Network: %s\n           Role: %s\n"
                         .formatted(network, role)
-                + "        Members: %s (%s reachable, %s %s)\n"
+                + "        Members: %s (%s reachable, %s)\n"
                         .formatted(
-                                members,
-                                reachable,
-                                administrators,
-                                administrators == 1 ? "administrator" : "administrators");
+                                members, reachable, Plural.count(administrators, "administrator"));
     }
 }

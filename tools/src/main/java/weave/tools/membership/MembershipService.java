@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import weave.gossip.membership.HostIdentity;
-import weave.gossip.membership.LogRecord;
 import weave.gossip.membership.Membership;
 import weave.gossip.membership.Roster;
 import weave.gossip.mesh.MeshRouter;
@@ -45,7 +44,6 @@ public final class MembershipService implements Service {
     // Used on the control loop.
     private Optional<Membership> followed = Optional.empty();
     private Roster roster;
-    private int logBytes;
 
     /**
      * @param identity from {@link MemberFiles#readIdentity}
@@ -86,7 +84,6 @@ public final class MembershipService implements Service {
         }
         followed = Optional.of(own);
         roster = own.roster();
-        logBytes = LogRecord.encodeAll(roster.records()).length;
         watch.expect(own.identity());
         seen.rosterChanged();
     }
@@ -134,14 +131,14 @@ public final class MembershipService implements Service {
     }
 
     private Optional<MembershipReport> section() {
-        return followed.map(own -> MembershipReport.of(own, seen, logBytes));
+        return followed.map(own -> MembershipReport.of(own, seen));
     }
 
     @Override
     public List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
         if (followed.isPresent()) {
-            findings.addAll(MembershipFindings.of(followed.get(), mesh.membership(), logBytes));
+            findings.addAll(MembershipFindings.of(followed.get(), mesh.membership()));
             watch.finding().filter(_ -> !enrolment.isChanging()).ifPresent(findings::add);
             log.finding().ifPresent(findings::add);
         }

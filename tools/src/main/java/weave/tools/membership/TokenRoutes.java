@@ -73,7 +73,7 @@ record TokenRoutes(
 
     private CompletionStage<Response> invite(TokenTerms terms) {
         if (terms.addresses().isEmpty()) {
-            throw Enrolment.conflict(
+            throw EnrolmentChecks.conflict(
                     "this host has no address that others could dial; give one with --address");
         }
         boolean isFirst = mesh.membership().current().isEmpty() && !enrolment.isChanging();
@@ -85,7 +85,7 @@ record TokenRoutes(
         try {
             token = own.administration().invite(terms, new SecureRandom());
         } catch (MembershipException e) {
-            throw Enrolment.conflict(e.getMessage());
+            throw EnrolmentChecks.conflict(e.getMessage());
         }
         List<String> notes = new ArrayList<>();
         if (isFirst) {
@@ -148,7 +148,7 @@ record TokenRoutes(
                         .toList();
         if (found.size() != 1) {
             // The argument is not repeated, because it may be a token.
-            throw Enrolment.conflict(
+            throw EnrolmentChecks.conflict(
                     (found.isEmpty() ? "no token has" : "several tokens have")
                             + " this ID; see `weave invite --list`");
         }

@@ -20,7 +20,7 @@ import weave.gossip.mesh.MeshStatus;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.report.ReportJson;
-import weave.tools.membership.UnencryptedPeers;
+import weave.tools.membership.EnrolmentChecks;
 import weave.tools.mesh.PeersService;
 import weave.tools.support.TerminalText;
 import weave.tools.support.http.Body;
@@ -128,19 +128,17 @@ public final class JoinService implements Service {
 
     private CompletionStage<Response> prepare(Request request) {
         request.expect("issuer", "fact");
-        if (config.isKubernetesNode()) {
-            throw conflict("a Kubernetes cluster has no members; it uses --password-file");
-        }
+        EnrolmentChecks.requireNoCluster(config);
         if (!mesh.hasBegun() || ipam.filter(it -> it.allocator().isChecking()).isPresent()) {
             throw new RefusalException(
                     Response.SERVICE_UNAVAILABLE, "weaved is still starting; see weave status");
         }
         NetworkFacts theirs = factsIn(request);
         String issuer = request.one("issuer", "a peer name");
-        UnencryptedPeers.requireNoneCutOff(mesh, config, name -> name.toString().equals(issuer));
+        EnrolmentChecks.requireNoneCutOff(mesh, config, name -> name.toString().equals(issuer));
         Optional<String> mismatch = theirs.mismatch(facts(Optional.empty()));
         if (mismatch.isPresent()) {
-            throw conflict(mismatch.get());
+            throw EnrolmentChecks.conflict(mismatch.get());
         }
         return CompletableFuture.completedStage(
                 ipam.flatMap(own -> theirs.ring().flatMap(own::prepareJoin))
@@ -178,9 +176,5 @@ public final class JoinService implements Service {
             facts.put(parts[0], parts.length == 2 ? parts[1] : "");
         }
         return NetworkFacts.of(facts);
-    }
-
-    private static RefusalException conflict(String reason) {
-        return new RefusalException(Response.CONFLICT, reason);
     }
 }

@@ -6,13 +6,25 @@ import weave.core.peer.PeerName;
 import weave.gossip.membership.MeshMembership;
 import weave.gossip.mesh.MeshRouter;
 import weave.tools.daemon.config.NodeConfig;
+import weave.tools.support.http.RefusalException;
+import weave.tools.support.http.Response;
 
-/** Keeps a host from becoming a member if that would cut off its unencrypted neighbours. */
-public final class UnencryptedPeers {
-    private UnencryptedPeers() {}
+/** The refusals that founding a network and joining one share. */
+public final class EnrolmentChecks {
+    private EnrolmentChecks() {}
+
+    public static RefusalException conflict(String reason) {
+        return new RefusalException(Response.CONFLICT, reason);
+    }
+
+    public static void requireNoCluster(NodeConfig config) {
+        if (config.isKubernetesNode()) {
+            throw conflict("a Kubernetes cluster has no members; it uses --password-file");
+        }
+    }
 
     /**
-     * On the control loop.
+     * Refuses to cut off unencrypted neighbours. On the control loop.
      *
      * @param isMember selects the neighbours that will connect again, encrypted
      * @throws RefusalException with the remedy
@@ -25,7 +37,7 @@ public final class UnencryptedPeers {
                         .map(MeshMembership.Neighbour::nickName)
                         .toList();
         if (!open.isEmpty() && !config.passwords().isTransition()) {
-            throw Enrolment.conflict(
+            throw conflict(
                     "this would cut off the unencrypted peers ("
                             + Listing.some(open)
                             + "); first restart weaved on every host with --encryption-transition,"
