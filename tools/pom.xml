@@ -115,8 +115,6 @@
     </dependencies>
 
     <properties>
-        <!-- A build between two releases has more to say, for an upgrade to be one. -->
-        <package.version>${project.version}</package.version>
         <alone.tests>alone</alone.tests>
         <package.architecture>amd64</package.architecture>
         <package.folder>${project.build.directory}/package</package.folder>
@@ -140,6 +138,45 @@
             </resource>
         </resources>
         <plugins>
+            <plugin>
+                <artifactId>maven-antrun-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- Sets package.version, unless the command line has. -->
+                        <id>version</id>
+                        <phase>initialize</phase>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <exportAntProperties>true</exportAntProperties>
+                            <target>
+                                <exec executable="${project.basedir}/src/main/build/version"
+                                      outputproperty="package.version" logError="true" failonerror="true">
+                                    <arg value="${project.version}"/>
+                                </exec>
+                            </target>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <!-- The assembly would keep an earlier release's jars beside the new ones. -->
+                        <id>old-jars</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <target>
+                                <delete>
+                                    <fileset dir="${project.build.directory}/dist/lib" erroronmissingdir="false"
+                                             includes="native-headers-* core-* xdp-* vxlan-kernel-* gossip-* bench-* tools-*"
+                                             excludes="*-${project.version}.jar"/>
+                                </delete>
+                            </target>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
@@ -261,6 +298,20 @@
                             <executable>${project.basedir}/src/main/c/build</executable>
                             <arguments>
                                 <argument>${project.build.directory}/c</argument>
+                            </arguments>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>manifests</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>exec</goal>
+                        </goals>
+                        <configuration>
+                            <executable>${project.basedir}/src/main/build/stamp-manifests</executable>
+                            <arguments>
+                                <argument>${project.build.directory}/dist/share/kubernetes</argument>
+                                <argument>${package.version}</argument>
                             </arguments>
                         </configuration>
                     </execution>

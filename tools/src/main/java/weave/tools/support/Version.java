@@ -11,7 +11,9 @@ public final class Version {
 
     private Version() {}
 
-    /** Such as {@code 1.2.3}. */
+    /**
+     * The release with the commit's time and hash, such as {@code 1.2.3+20270101150000.27464aa3}.
+     */
     public static String current() {
         return CURRENT;
     }

@@ -57,9 +57,11 @@ class ChartIT {
     @Test
     void shouldRenderThePlainManifestWhenNoValueIsSet() throws IOException {
         String rendered = Chart.template(OLDEST).orFail();
+        // Only a build adds its commit to the image's tag.
         String manifest =
                 HEADER
                         + rendered.replaceFirst("---\n", "")
+                                .replaceFirst("(localhost/weaved:[0-9.]+)-.*", "$1")
                                 .replaceAll("(?m)^(# Source: .*)?\n", "");
         if (Boolean.getBoolean("manifest.write")) {
             Files.writeString(MANIFEST, manifest);
