@@ -5,7 +5,7 @@
 #include "daemon.h"
 #include "kernel.h"
 
-static const char *const PAGES[] = {"connections", "peers", "targets", "dns", "ipam", "dataplane"};
+static const char *const PAGES[] = {"connections", "peers", "targets", "dns", "ipam", "dataplane", "versions"};
 
 enum { NOT_MINE = 75, ROOM = 8 << 20 };
 

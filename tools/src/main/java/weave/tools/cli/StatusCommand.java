@@ -11,14 +11,28 @@ import weave.tools.support.http.Response;
 @Command(
         name = "status",
         description = "Shows the daemon's status, or one status page.",
-        footer = {"", "Examples:", "  weave status", "  weave status connections"})
+        footer = {
+            "",
+            "Examples:",
+            "  weave status",
+            "  weave status connections",
+            "  weave status versions"
+        })
 final class StatusCommand extends Subcommand {
     private static final List<String> PAGES =
-            List.of("connections", "peers", "targets", "dns", "ipam", "dataplane", "tasks");
+            List.of(
+                    "connections",
+                    "peers",
+                    "targets",
+                    "dns",
+                    "ipam",
+                    "dataplane",
+                    "versions",
+                    "tasks");
 
     @Parameters(
             arity = "0..1",
-            paramLabel = "connections|peers|targets|dns|ipam|dataplane|tasks",
+            paramLabel = "connections|peers|targets|dns|ipam|dataplane|versions|tasks",
             description = "Status page to show; an overview by default.")
     private String page = "";
 
@@ -26,7 +40,10 @@ final class StatusCommand extends Subcommand {
     public Integer call() throws IOException {
         refuseIf(
                 !page.isEmpty() && !PAGES.contains(page),
-                "'" + page + "': want connections, peers, targets, dns, ipam, dataplane or tasks");
+                "'"
+                        + page
+                        + "': want connections, peers, targets, dns, ipam, dataplane, versions or"
+                        + " tasks");
         BareHttp.Reply reply = weave.client().status(page);
         if (!reply.isSuccess() && reply.status() != Response.SERVICE_UNAVAILABLE) {
             return weave.print(reply);

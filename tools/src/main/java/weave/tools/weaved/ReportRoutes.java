@@ -11,6 +11,7 @@ import weave.tools.daemon.report.ReportJson;
 import weave.tools.daemon.report.StatusPage;
 import weave.tools.dns.DnsPage;
 import weave.tools.ipam.IpamPage;
+import weave.tools.mesh.hosts.VersionReport;
 import weave.tools.support.http.Handler;
 import weave.tools.support.http.RefusalException;
 import weave.tools.support.http.Request;
@@ -42,6 +43,7 @@ public final class ReportRoutes {
                 .add("GET", "/status/peers", pages.page(StatusPage::peers))
                 .add("GET", "/status/targets", pages.page(StatusPage::targets))
                 .add("GET", "/status/dataplane", pages.page(StatusPage::dataplane))
+                .add("GET", "/status/versions", pages.page(VersionReport::page))
                 .add("GET", "/status/ipam", pages.page(IpamPage::ranges))
                 .add("GET", "/status/dns", pages.page(DnsPage::names))
                 .add("GET", "/status/tasks", pages.page(_ -> TaskPage.of(scheduler.status())))

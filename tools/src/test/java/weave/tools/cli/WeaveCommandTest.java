@@ -348,7 +348,7 @@ class WeaveCommandTest {
     void shouldExitWith2AndOneLineWhenMisused() {
         assertEquals(
                 "weave status: 'proxy': want connections, peers, targets, dns, ipam,"
-                        + " dataplane or tasks; see weave status --help\n",
+                        + " dataplane, versions or tasks; see weave status --help\n",
                 misuse("status", "proxy"));
         assertTrue(misuse("frobnicate").startsWith("weave: unknown command 'frobnicate'"));
         assertTrue(misuse("help", "frobnicate").startsWith("weave: unknown command"));

@@ -58,7 +58,17 @@ class CommandLineIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "connections", "peers", "targets", "dns", "ipam", "dataplane"})
+    @ValueSource(
+            strings = {
+                "",
+                "connections",
+                "peers",
+                "targets",
+                "dns",
+                "ipam",
+                "dataplane",
+                "versions"
+            })
     void shouldShowStatusWithoutAJvmAsWithOne(String page) {
         List<String> status = page.isEmpty() ? List.of("status") : List.of("status", page);
         List<String> quick =

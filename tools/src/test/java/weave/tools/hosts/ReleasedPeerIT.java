@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Privileged;
 import weave.testkit.Soak;
+import weave.tools.support.Version;
 
 /** This daemon with the released one, whose distribution is in {@code $WEAVED_RELEASED}. */
 @Privileged
@@ -90,6 +91,19 @@ class ReleasedPeerIT {
 
         awaitTraffic();
         assertFalse(released.get("/status/peers").contains("["), released.get("/status/peers"));
+    }
+
+    @Test
+    @Tag("latest")
+    void shouldShowTheVersionOfAPeerWhenItIsUpgradedAndRolledBack() {
+        makeHosts();
+        start(current, true);
+        for (String program : List.of(Host.releasedWeaved(), Host.WEAVED, Host.releasedWeaved())) {
+            released.by(program).start();
+            String version = program.equals(Host.WEAVED) ? Version.current() : "0.1.0";
+            VersionsIT.awaitVersion(current, released, version);
+            released.terminate();
+        }
     }
 
     private void makeHosts() {

@@ -27,7 +27,7 @@ public final class Bugreport {
     private static final String FOLDER = "weave-bugreport/";
     private static final int LOG_LENGTH_MAX = 4 << 20;
     private static final List<String> PAGES =
-            List.of("", "connections", "peers", "targets", "dns", "ipam", "dataplane");
+            List.of("", "connections", "peers", "targets", "dns", "ipam", "dataplane", "versions");
 
     private final WeaveClient client;
     private final Path log;

@@ -15,7 +15,7 @@ public final class FindingLines {
 
     private final List<FindingReport> remaining;
 
-    FindingLines(List<FindingReport> findings) {
+    public FindingLines(List<FindingReport> findings) {
         remaining = new ArrayList<>(findings);
     }
 

@@ -25,10 +25,11 @@ import weave.gossip.topology.ConnectionRecord;
 import weave.gossip.topology.Peer;
 import weave.kernel.link.Link;
 import weave.tools.daemon.Revocations;
+import weave.tools.support.Version;
 
 /**
- * Announces this host's addresses to the mesh, and reads what the mesh knows about the other hosts.
- * Once the mesh has started, all methods run on the control loop.
+ * Announces this host's addresses and version to the mesh, and reads what the mesh knows about the
+ * other hosts. Once the mesh has started, all methods run on the control loop.
  */
 final class HostGossip {
     /** Has the format of the container directory, with one entry for each peer. */
@@ -41,6 +42,7 @@ final class HostGossip {
     private final Optional<Supplier<IpamStatus>> ring;
     private final Function<Cidr, Optional<Ipv6Mapping>> ipv6;
     private final ContainerDirectory directory;
+    private final Map<String, String> labels;
 
     /** Parsed on first use after a change; {@code null} until then. */
     private Map<PeerName, Node> announced;
@@ -60,6 +62,7 @@ final class HostGossip {
         this.mesh = mesh;
         this.ring = ring;
         this.ipv6 = ipv6;
+        labels = AnnouncedVersion.labels(Version.current(), mesh.peers().self().uid());
         directory =
                 new ContainerDirectory(
                         mesh.name(),
@@ -91,13 +94,13 @@ final class HostGossip {
                 .replace("]", "");
     }
 
-    static Entry entry(Node node, LocalHost host) {
+    Entry entry(Node node, LocalHost host) {
         long mac = host.bridge().map(Link::mac).orElse(0L);
         return new Entry(
                 IDENT,
                 "",
                 node.name(),
-                Map.of(),
+                labels,
                 node.addresses().stream().map(AddressPrefix::toString).toList(),
                 host.bridgeAddresses().stream()
                         .map(one -> new Cidr(one.address(), one.prefixLength()))
@@ -129,16 +132,46 @@ final class HostGossip {
         return Stream.concat(announced().values().stream(), silent().values().stream()).toList();
     }
 
+    VersionReport versions() {
+        Map<PeerName, Entry> entries = entries();
+        Peer self = mesh.peers().self();
+        List<VersionReport.PeerVersion> all = new ArrayList<>();
+        all.add(version(self, Optional.of(Version.current())));
+        for (Peer peer : mesh.peers().all()) {
+            if (!peer.name().equals(self.name())) {
+                Optional<Entry> entry = Optional.ofNullable(entries.get(peer.name()));
+                all.add(
+                        version(
+                                peer,
+                                entry.flatMap(
+                                        one -> AnnouncedVersion.read(one.labels(), peer.uid()))));
+            }
+        }
+        return new VersionReport(all);
+    }
+
+    private static VersionReport.PeerVersion version(Peer peer, Optional<String> version) {
+        return new VersionReport.PeerVersion(
+                peer.name().toString(), peer.nickName(), version.orElse(null));
+    }
+
+    /** The other hosts' announcements. */
+    private Map<PeerName, Entry> entries() {
+        Map<PeerName, Entry> all = new HashMap<>();
+        directory
+                .byHost()
+                .forEach((peer, entries) ->
+                        entries.stream()
+                                .filter(entry -> entry.ident().equals(IDENT))
+                                .forEach(entry -> all.put(peer, entry)));
+        all.remove(mesh.name());
+        return all;
+    }
+
     private Map<PeerName, Node> announced() {
         if (announced == null) {
             Map<PeerName, Node> all = new HashMap<>();
-            directory
-                    .byHost()
-                    .forEach((peer, entries) ->
-                            entries.stream()
-                                    .filter(entry -> entry.ident().equals(IDENT))
-                                    .forEach(entry -> all.put(peer, node(peer, entry))));
-            all.remove(mesh.name());
+            entries().forEach((peer, entry) -> all.put(peer, node(peer, entry)));
             announced = Map.copyOf(all);
         }
         return announced;

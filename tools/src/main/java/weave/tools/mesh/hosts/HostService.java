@@ -26,6 +26,7 @@ import weave.gossip.store.StateStore;
 import weave.linux.LinuxException;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.report.Report;
 import weave.tools.host.firewall.BridgeFilters;
 import weave.tools.host.monitor.HostSnapshot;
 import weave.tools.host.monitor.HostState;
@@ -35,8 +36,8 @@ import weave.tools.support.task.Task;
 
 /**
  * Announces this host's bridge addresses, whether or not it enforces policies: other hosts may. It
- * also lists the addresses of all hosts. With policy, it probes for those that are not announced,
- * and retains those of absent hosts.
+ * also lists the addresses and versions of all hosts. With policy, it probes for those that are not
+ * announced, and retains those of absent hosts.
  *
  * <pre>
  *   LocalHost ───────────────▶ HostGossip ─▶ mesh
@@ -188,7 +189,7 @@ public final class HostService implements Service {
             knownAddresses.retainAll(Set.copyOf(host.reachable()));
             Node node = localNode(host);
             Set<AddressPrefix> families = hasPolicy ? host.finalAtBridge() : Set.of();
-            local = new Local(inputs, host, node, HostGossip.entry(node, host), families);
+            local = new Local(inputs, host, node, gossip.entry(node, host), families);
         }
         return local;
     }
@@ -247,6 +248,11 @@ public final class HostService implements Service {
     @Override
     public void addRoutes(Routes routes) {
         KnownHosts.addRoute(routes, () -> KnownHosts.of(nodes, false));
+    }
+
+    @Override
+    public Report addTo(Report report) {
+        return report.with(gossip.versions());
     }
 
     @Override
