@@ -17,7 +17,7 @@ import weave.testkit.Privileged;
 /** The manual's example command programs a router between two hosts and an external client. */
 @Privileged
 class ExternalRoutesIT {
-    private static final Path MANUAL = Path.of("../docs/operating/external-routes.md");
+    private static final Path MANUAL = Path.of("../docs/operating/containers.md");
     private static final String GATEWAY = Lab.address(0, 254);
 
     @RegisterExtension final Lab lab = new Lab();
