@@ -21,9 +21,8 @@ public final class BigTcpOptions implements FlagGroup<BigTcpOptions.Mode> {
             names = "--big-tcp",
             paramLabel = "auto|on|off",
             description =
-                    "Let containers send TCP in GSO packets above 64 KB while all neighbours use"
-                            + " unencrypted VXLAN or direct routing. auto follows the uplink's GSO"
-                            + " limits; on also raises them. [auto]")
+                    "GSO packets above 64 KB: auto follows the uplink's limits; on also raises"
+                            + " them. [auto]")
     String mode;
 
     @Override

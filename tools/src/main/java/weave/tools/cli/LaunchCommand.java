@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Unmatched;
 import weave.gossip.ipam.Cidr;
@@ -27,6 +29,8 @@ import weave.tools.ipam.IpamSettings;
 import weave.tools.support.FileTrouble;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.weaved.AbsentServices;
+import weave.tools.weaved.FlagHelp;
+import weave.tools.weaved.FlagSection;
 import weave.tools.weaved.Flags;
 import weave.tools.weaved.Installation;
 import weave.tools.weaved.SecretSyntax;
@@ -39,8 +43,8 @@ import weave.tools.weaved.SecretSyntax;
         description = {
             "Starts the daemon in the background and waits until it is ready.",
             "",
-            "Prints the process ID of the daemon's supervisor. See weaved --help for the daemon's"
-                    + " flags.",
+            "Prints the process ID of the daemon's supervisor. Enables --plugin and --proxy if"
+                    + " Docker is running.",
             "",
             "If the service is installed, the flags in /etc/weave/weaved.conf are applied first."
                     + " WEAVE_CONFIG selects another file, or none if it is empty.",
@@ -85,6 +89,16 @@ final class LaunchCommand extends Subcommand {
 
     /** The arguments of that file. */
     private List<String> configured = List.of();
+
+    /** Adds the daemon's common flags to this command's help, once that is printed. */
+    static void addDaemonHelp(CommandLine launch) {
+        launch.getHelpSectionMap()
+                .put(
+                        UsageMessageSpec.SECTION_KEY_FOOTER_HEADING,
+                        _ ->
+                                "\nCommon flags of weaved (weaved --help lists all):\n"
+                                        + new FlagHelp().list(FlagSection.COMMON));
+    }
 
     @Override
     public Integer call() throws IOException {

@@ -3,7 +3,6 @@ package weave.tools.cli;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import weave.tools.weaved.Flags;
 
 /** {@code weave manual}: what packages ship. */
 @Command(
@@ -25,8 +24,8 @@ final class ManualCommand extends Subcommand {
         CommandLine root = spec.parent().commandLine();
         String page =
                 switch (program) {
-                    case "weave" -> ManualPage.of(root.getCommandSpec(), 1);
-                    case "weaved" -> ManualPage.of(Flags.spec(), 8);
+                    case "weave" -> ManualPage.ofWeave(root.getCommandSpec());
+                    case "weaved" -> ManualPage.ofDaemon();
                     default -> throw usageError("'" + program + "': want weave or weaved");
                 };
         out().print(page);

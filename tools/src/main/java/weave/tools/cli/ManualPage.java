@@ -3,22 +3,31 @@ package weave.tools.cli;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import picocli.CommandLine.Help;
-import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import weave.tools.support.Version;
+import weave.tools.weaved.FlagHelp;
+import weave.tools.weaved.FlagSection;
+import weave.tools.weaved.Flags;
 
 /** The manual page of a program, in the language of man(7), made of what its help says. */
 final class ManualPage {
-    private static final String EXAMPLES = "Examples:";
-
     private final StringBuilder page = new StringBuilder();
 
     private ManualPage() {}
 
-    static String of(CommandSpec program, int section) {
+    static String ofWeave(CommandSpec weave) {
+        return of(weave, 1, manual -> manual.arguments(weave));
+    }
+
+    static String ofDaemon() {
+        return of(Flags.spec(), 8, ManualPage::daemonFlags);
+    }
+
+    private static String of(CommandSpec program, int section, Consumer<ManualPage> options) {
         ManualPage manual = new ManualPage();
         String name = program.name();
         String title = name.toUpperCase(Locale.ROOT);
@@ -30,7 +39,7 @@ final class ManualPage {
         manual.section("DESCRIPTION");
         manual.describe(program);
         manual.section("OPTIONS");
-        manual.arguments(program);
+        options.accept(manual);
         List<CommandSpec> commands = visible(program);
         if (!commands.isEmpty()) {
             manual.section("COMMANDS");
@@ -79,7 +88,7 @@ final class ManualPage {
     private void arguments(CommandSpec command) {
         for (PositionalParamSpec argument : command.positionalParameters()) {
             if (!argument.hidden()) {
-                entry(argument.paramLabel(), argument);
+                entry(argument.paramLabel(), argument.description());
             }
         }
         for (OptionSpec option : command.options()) {
@@ -87,26 +96,35 @@ final class ManualPage {
             boolean isHelp = option.usageHelp() && command.parent() != null;
             if (!option.hidden() && !isHelp) {
                 String value = option.arity().max() == 0 ? "" : "=" + option.paramLabel();
-                entry(String.join(", ", option.names()) + value, option);
+                entry(String.join(", ", option.names()) + value, option.description());
             }
         }
     }
 
-    private void entry(String name, ArgSpec argument) {
+    private void daemonFlags() {
+        FlagHelp help = new FlagHelp();
+        for (FlagSection section : FlagSection.values()) {
+            line(".SS \"" + escaped(section.title()) + "\"");
+            help.items(section).forEach(item -> entry(item.syntax(), item.description()));
+        }
+        section("NOTES");
+    }
+
+    private void entry(String name, String... description) {
         line(".TP");
         line(".B " + escaped(name));
-        text(String.join(" ", argument.description()));
+        text(String.join(" ", description));
     }
 
     /** The end of the help: notes, then examples, which stay as they are written. */
     private void examples(CommandSpec command) {
         List<String> footer = List.of(command.usageMessage().footer());
-        int examples = footer.indexOf(EXAMPLES);
+        int examples = footer.indexOf(FlagHelp.EXAMPLES);
         int notes = examples < 0 ? footer.size() : examples;
         footer.subList(0, notes).forEach(this::text);
         if (examples >= 0) {
             line(".PP");
-            text(EXAMPLES);
+            text(FlagHelp.EXAMPLES);
             line(".PP");
             line(".nf");
             footer.subList(examples + 1, footer.size()).forEach(this::text);

@@ -74,6 +74,8 @@ final class Subcommands {
             ALL.forEach(line::addSubcommand);
             FormerCommand.addTo(line);
         }
+        Optional.ofNullable(line.getSubcommands().get("launch"))
+                .ifPresent(LaunchCommand::addDaemonHelp);
     }
 
     private static Optional<Class<?>> named(String... arguments) {

@@ -29,7 +29,6 @@ import weave.tools.support.http.BareHttp;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.weaved.Installation;
 import weave.tools.weaved.SecretSyntax;
-import weave.tools.weaved.WholeWords;
 
 /** {@code weave}: one verb a call, each a request to the daemon. */
 @Command(

@@ -12,10 +12,8 @@ public final class CniOptions implements FlagGroup<Optional<AnnotationLimits>> {
             names = AnnotationLimits.FLAG,
             paramLabel = "<list>",
             description =
-                    "IP addresses and subnets that pods may request by annotation: none, or a list"
-                        + " of range, any and CIDRs. Each item applies to all pods, or to one"
-                        + " namespace as <namespace>=<item>. Example: range,infra=198.51.100.0/24"
-                        + " [any]")
+                    "Addresses that pods may request: none, or a list of range, any and CIDRs,"
+                            + " each optionally after <namespace>=. [any]")
     String annotations;
 
     @Override

@@ -12,23 +12,19 @@ import weave.tools.daemon.config.UsageException;
 
 /** {@code --setup-cni} and its folders; the setting is empty if the daemon installs nothing. */
 public final class CniSetupOptions implements FlagGroup<Optional<CniFiles>> {
-    @Option(
-            names = "--setup-cni",
-            description =
-                    "Install the CNI plugins and their configuration, retry until that succeeds,"
-                            + " and report problems with them as findings.")
+    @Option(names = "--setup-cni", description = "Install the CNI plugins and their configuration.")
     boolean isOn;
 
     @Option(
             names = "--cni-bin-dir",
             paramLabel = "<folder>",
-            description = "Where --setup-cni installs the plugins. [/opt/cni/bin]")
+            description = "Directory for the plugins. [/opt/cni/bin]")
     Path programs;
 
     @Option(
             names = "--cni-conf-dir",
             paramLabel = "<folder>",
-            description = "Where --setup-cni writes the configuration. [/etc/cni/net.d]")
+            description = "Directory for the configuration. [/etc/cni/net.d]")
     Path configurations;
 
     @Override

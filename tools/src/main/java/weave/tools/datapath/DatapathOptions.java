@@ -39,37 +39,29 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             names = "--datapath",
             paramLabel = "<which>",
             description =
-                    "Datapath that forwards traffic between hosts: auto (the best that the kernel"
-                        + " supports), vxlan (kernel VXLAN with BPF), odp (Open vSwitch), xdp (user"
-                        + " space with AF_XDP on a NIC), sleeve (user space with UDP sockets), or"
-                        + " the name of an Open vSwitch datapath. [auto]")
+                    "auto, vxlan (kernel), odp (Open vSwitch), xdp (AF_XDP), sleeve (user space),"
+                            + " or an Open vSwitch datapath's name. [auto]")
     String datapath;
 
     @Option(
             names = "--uplink",
             paramLabel = "<interface>",
             description =
-                    "NIC for --datapath=xdp. With --datapath=auto, selects xdp if the NIC supports"
-                            + " AF_XDP zero copy. [for xdp: the interface of the default route]")
+                    "NIC for AF_XDP; --datapath=auto uses it only with zero copy. [for xdp, the"
+                            + " default route's NIC]")
     String uplink;
 
     @Option(
             names = "--xdp-mode",
             paramLabel = "zero-copy|copy|generic",
-            description =
-                    "Force an AF_XDP mode: zero-copy (DMA by the NIC), copy (native XDP in the"
-                            + " driver) or generic (no driver support needed). Packet loss is then"
-                            + " reported but does not change the mode. [the best mode that loses no"
-                            + " traffic]")
+            description = "Force an AF_XDP mode, even if it loses traffic. [the best that works]")
     String xdpMode;
 
     @Option(
             names = "--xdp-chunk-size",
             paramLabel = "2048|4096",
             description =
-                    "Size of each AF_XDP buffer (UMEM chunk) in bytes. 2048 halves the memory for"
-                        + " zero copy, but Intel's igb driver then truncates frames. [the size that"
-                        + " is safe with every driver]")
+                    "AF_XDP buffer size; with 2048, igb truncates frames. [safe for every driver]")
     String xdpChunkSize;
 
     @Option(
@@ -77,7 +69,7 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Detach another program's XDP program from the uplink NIC.")
+            description = "Detach another XDP program from the uplink.")
     boolean xdpForce;
 
     @Option(
@@ -85,9 +77,7 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "Disable the fast datapath (VXLAN); the same as --datapath=sleeve. With xdp,"
-                            + " all traffic uses sleeve encapsulation.")
+            description = "Same as --datapath=sleeve; with xdp, use only sleeve encapsulation.")
     Boolean noFastdp;
 
     @Option(
@@ -95,9 +85,7 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "Attach containers directly to the Open vSwitch datapath, without a Linux"
-                            + " bridge, if the kernel supports it.")
+            description = "Attach containers to Open vSwitch's datapath, without a bridge.")
     Boolean noBridgedFastdp;
 
     @Option(
@@ -105,9 +93,7 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "Disable the bridge and netfilter bypass: all frames cross the bridge, and"
-                        + " VXLAN packets traverse iptables, even if no filter rules are detected.")
+            description = "Send all frames across the bridge, and VXLAN through netfilter.")
     boolean noBypass;
 
     @Option(
@@ -116,25 +102,21 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Send container packets without encapsulation to unencrypted peers on the same"
-                            + " subnet that also have this flag. Falls back to VXLAN if the network"
-                            + " drops them.")
+                    "Omit encapsulation to unencrypted peers on this subnet that also have this"
+                            + " flag.")
     boolean directRouting;
 
     @Option(
             names = "--esp-rekey",
             paramLabel = "<time>",
-            description =
-                    "Rekey interval for IPsec ESP on the encrypted fast datapath, 10s to 24h. [1h]")
+            description = "Rekey interval of inbound IPsec ESP, 10s to 24h. [1h]")
     String espRekey;
 
     @Option(
             names = "--connection-table-size",
             paramLabel = "<entries>",
             description =
-                    "Entries of the connection table that policy, service translation, flows and"
-                            + " the bypass share: a power of two from 1024 to 8388608. Each takes"
-                            + " up to 250 bytes of kernel memory. [262144]")
+                    "Size of the connection table, a power of two from 1024 to 8388608. [262144]")
     String connectionTableSize;
 
     @Override

@@ -25,49 +25,39 @@ public final class TuningOptions implements FlagGroup<Tuning> {
             names = "--batch",
             paramLabel = "<count>",
             description =
-                    "Batch size: frames or UDP messages read at a time, 1 to 1024. [32 from the"
-                            + " bridge, 64 from the network]")
+                    "Frames read at a time, 1 to 1024. [32 from the bridge, 64 from the network]")
     String batch;
 
     @Option(
             names = "--queues",
             paramLabel = "<count>",
-            description =
-                    "Number of parallel dataplane queues (multiqueue), 1 to 8. Each lane uses"
-                            + " one queue. [one per 4 CPUs]")
+            description = "Parallel dataplane queues, 1 to 8. [one per 4 CPUs]")
     String queues;
 
     @Option(
             names = "--lanes",
             paramLabel = "off|<count>",
-            description =
-                    "Spread bulk sleeve traffic to a weaved peer over up to this many UDP source"
-                            + " ports, 1 to 16; off is 1. [16]")
+            description = "UDP source ports for bulk sleeve traffic to a peer, 1 (off) to 16. [16]")
     String lanes;
 
     @Option(
             names = "--idle",
             paramLabel = "block|yield|spin",
-            description =
-                    "Idle strategy of the dataplane threads: block sleeps; yield and spin busy-wait"
-                            + " for lower latency, with or without yielding the CPU. [block]")
+            description = "Idle dataplane threads sleep (block) or busy-wait. [block]")
     String idle;
 
     @Option(
             names = "--threads",
             paramLabel = "auto|shared|dedicated|adaptive",
             description =
-                    "Dataplane threads per queue: shared (one for both directions), dedicated (one"
-                        + " per direction) or adaptive (a second one under load). [auto: adaptive"
-                        + " with 4 or more CPUs, else shared]")
+                    "Threads per queue: shared (one), dedicated (two) or adaptive (two under"
+                            + " load). [auto: adaptive from 4 CPUs, else shared]")
     String threads;
 
     @Option(
             names = "--cpus",
             paramLabel = "<list>",
-            description =
-                    "CPU affinity: pin the dataplane threads to these CPUs, round-robin, such as"
-                            + " 2,3 or 4-7. [any]")
+            description = "Pin dataplane threads to CPUs, such as 2,3 or 4-7.")
     String cpus;
 
     @Option(
@@ -75,50 +65,39 @@ public final class TuningOptions implements FlagGroup<Tuning> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "Keep packet buffers in reserved 2 MB huge pages, or in transparent huge pages"
-                            + " if too few are reserved.")
+            description = "Keep packet buffers in huge pages.")
     boolean hugePages;
 
     @Option(
             names = "--busy-poll",
             paramLabel = "<microseconds>",
-            description =
-                    "Time in microseconds that the kernel busy-polls the NIC (SO_BUSY_POLL), 0 to"
-                            + " 10000. [0: wait for interrupts]")
+            description = "Time to busy-poll the NIC, up to 10000. [0]")
     String busyPoll;
 
     @Option(
             names = "--socket-buffers",
             paramLabel = "<bytes>",
-            description =
-                    "Size of the UDP socket receive and send buffers in bytes, 65536 to 1073741823."
-                            + " [8388608]")
+            description = "Size of the UDP socket buffers, 65536 to 1073741823. [8388608]")
     String socketBuffers;
 
     @Option(
             names = "--offloads",
             paramLabel = "on|off",
-            description =
-                    "Use the kernel's segmentation (TSO, GSO), receive (GRO) and checksum offloads"
-                            + " where available. [on]")
+            description = "Use TSO, GSO, GRO and checksum offloads. [on]")
     String offloads;
 
     @Option(
             names = "--arp-answers",
             paramLabel = "on|off",
-            description =
-                    "ARP suppression: reply to ARP requests locally if the MAC address is known,"
-                            + " instead of flooding them. [on]")
+            description = "Answer ARP and NDP locally instead of flooding. [on]")
     String arpAnswers;
 
     @Option(
             names = "--dscp",
             paramLabel = "auto|inherit|off|<number>",
             description =
-                    "DSCP of the packets between hosts: inherit copies it from the container's"
-                            + " packet, auto does so unless the connection is encrypted, off sends"
-                            + " 0, and 1 to 63 is a fixed code point. [auto]")
+                    "Outer DSCP: 0 to 63, or the container's with inherit and, unless encrypted,"
+                            + " auto. [auto]")
     String dscp;
 
     @Override

@@ -35,19 +35,19 @@ public final class DiscoveryOptions implements FlagGroup<Optional<DiscoverySetti
     @Option(
             names = AddressSource.FLAG,
             paramLabel = "<name>[:<port>]",
-            description = "Connect to the peers at the addresses of this DNS name.")
+            description = "Connect to this DNS name's addresses.")
     String dns;
 
     @Option(
             names = SrvSource.FLAG,
             paramLabel = "<name>",
-            description = "Connect to the peers in the SRV records of this DNS name.")
+            description = "Connect to this name's SRV targets.")
     String srv;
 
     @Option(
             names = FileSource.FLAG,
             paramLabel = "<file>",
-            description = "Connect to the peers that this file lists.")
+            description = "Connect to the peers in this file.")
     String file;
 
     @Option(
@@ -59,15 +59,15 @@ public final class DiscoveryOptions implements FlagGroup<Optional<DiscoverySetti
     @Option(
             names = INTERVAL,
             paramLabel = "<time>",
-            description = "Interval at which these peer sources are polled. [30s]")
+            description = "Polling interval of peer sources, 1s to 1h. [30s]")
     String interval;
 
     @Option(
             names = RECLAIM,
             paramLabel = "<time>",
             description =
-                    "Reclaim the IP address ranges of a host that has been unreachable, and in no"
-                            + " peer source, for this long. [never]")
+                    "Reclaim the address ranges of a host that is unlisted and unreachable for"
+                            + " this long. [never]")
     String reclaimAfter;
 
     public DiscoveryOptions(IpamOptions ipam) {

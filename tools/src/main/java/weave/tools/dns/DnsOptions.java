@@ -40,53 +40,43 @@ public final class DnsOptions implements FlagGroup<DnsConfig> {
             names = "--dns-listen-address",
             paramLabel = "<address>",
             description =
-                    "Listen address of the DNS server, for UDP and TCP; or bridges[:port] for the"
-                            + " exposed addresses and those of Docker's bridge. [0.0.0.0:53, or"
-                            + " bridges if that is in use]")
+                    "Listen address, or bridges[:port] for the exposed addresses and Docker's"
+                            + " bridge. [port 53 of all addresses if free, else bridges]")
     String listenAddress;
 
     @Option(
             names = "--dns-allow",
             paramLabel = "<cidr>,...",
-            description =
-                    "Client subnets that may query the DNS server, besides containers and this"
-                            + " host; 0.0.0.0/0 allows all.")
+            description = "Client subnets to serve besides containers and this host.")
     List<String> allowed = new ArrayList<>();
 
     @Option(
             names = "--dns-domain",
             paramLabel = "<domain>",
-            description =
-                    "DNS domain for container names; must be the same on every host."
-                            + " [weave.local.]")
+            description = "Domain of container names, the same on every host. [weave.local.]")
     String domain;
 
-    @Option(
-            names = "--dns-ttl",
-            paramLabel = "<seconds>",
-            description = "TTL of DNS responses, in seconds. [1]")
+    @Option(names = "--dns-ttl", paramLabel = "<seconds>", description = "TTL of responses. [1]")
     String ttl;
 
     @Option(
             names = "--dns-upstream",
             paramLabel = "<address>,...",
             description =
-                    "Upstream DNS servers for other domains, as address[:port], tried in order."
-                            + " [the nameservers in --resolv-conf]")
+                    "Servers for other domains, as address[:port], tried in order. [from"
+                            + " --resolv-conf]")
     List<String> upstream = new ArrayList<>();
 
     @Option(
             names = "--dns-fallback-timeout",
             paramLabel = "<time>",
-            description = "Timeout for each upstream DNS server, such as 500ms. [5s]")
+            description = "Timeout for each upstream server. [5s]")
     String fallbackTimeout;
 
     @Option(
             names = "--resolv-conf",
             paramLabel = "<path>",
-            description =
-                    "File that lists the upstream DNS servers; reloaded when it changes."
-                            + " [/etc/resolv.conf]")
+            description = "File of upstream servers; reloaded on change. [/etc/resolv.conf]")
     String resolvConf;
 
     @Override

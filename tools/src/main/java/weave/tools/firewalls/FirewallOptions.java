@@ -15,8 +15,8 @@ public final class FirewallOptions implements FlagGroup<Boolean> {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Make firewalld and ufw allow the containers' forwarded traffic and DNS"
-                            + " queries. Never opens the mesh ports.")
+                    "Allow containers' traffic and DNS in firewalld and ufw. Never opens the mesh"
+                            + " ports.")
     boolean isOn;
 
     @Override

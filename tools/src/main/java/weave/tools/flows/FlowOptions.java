@@ -13,14 +13,10 @@ public final class FlowOptions implements FlagGroup<FlowSettings> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "Record which containers connect to which, for weave flows and the service map."
-                            + " [true]")
+            description = "Record which containers connect to which. [true]")
     Boolean records;
 
-    @Option(
-            names = "--flow-metrics",
-            description = "Export the traffic between workloads as Prometheus metrics.")
+    @Option(names = "--flow-metrics", description = "Export traffic by workload as metrics.")
     boolean hasMetrics;
 
     @Override

@@ -28,32 +28,28 @@ public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
             names = {"--ipalloc-range", "--iprange", "-iprange"},
             paramLabel = "<cidr>",
             description =
-                    "IP address range (CIDR) that IPAM allocates from; must be the same on every"
-                            + " host. Empty disables IPAM. [10.32.0.0/12]")
+                    "IPv4 range for containers, the same on every host; empty disables IPAM."
+                            + " [10.32.0.0/12]")
     String range;
 
     @Option(
             names = "--ipalloc-default-subnet",
             paramLabel = "<cidr>",
-            description =
-                    "Subnet (CIDR) that IPAM allocates from if a request names none. [the whole"
-                            + " range]")
+            description = "Subnet for requests that name none. [the whole range]")
     String defaultSubnet;
 
     @Option(
             names = "--ipalloc-init",
             paramLabel = "<mode>",
             description =
-                    "How IPAM first divides the range among peers: consensus[=<count>],"
-                            + " seed=<name>,... or observer. [consensus]")
+                    "Initial division of the range: consensus[=<count>], seed=<name>,... or"
+                            + " observer. [consensus]")
     String init;
 
     @Option(
             names = IPV6_PREFIX,
             paramLabel = "<cidr>",
-            description =
-                    "IPv6 prefix (CIDR) in which each allocated address gets an IPv6"
-                            + " counterpart; must be the same on every host. [none]")
+            description = "Give each address an IPv6 twin in this prefix, the same on every host.")
     String ipv6Prefix;
 
     @Option(
@@ -61,15 +57,15 @@ public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Give containers only their IPv6 address; requires --ipv6-prefix.")
+            description = "Give containers only the IPv6 twin.")
     boolean ipv6Only;
 
     @Option(
             names = IPV6_MASQUERADE,
             paramLabel = "auto|true|false",
             description =
-                    "Masquerade (NAT66) IPv6 traffic through an exposed host; auto does so for a"
-                            + " unique local prefix. [auto]")
+                    "Masquerade IPv6 on an exposed host; with auto, only unique local prefixes."
+                            + " [auto]")
     String ipv6Masquerade;
 
     @Option(
@@ -77,9 +73,7 @@ public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "Preserve the client's source IP address: do not masquerade (SNAT) external"
-                            + " traffic to this host's containers.")
+            description = "Preserve external clients' source addresses for this host's containers.")
     boolean noMasqLocal;
 
     @Option(

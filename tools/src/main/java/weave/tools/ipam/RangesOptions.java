@@ -23,15 +23,14 @@ public final class RangesOptions implements FlagGroup<Optional<RangesSettings>> 
             names = COMMAND,
             paramLabel = "<file>",
             description =
-                    "Run this program with the IP address ranges (CIDRs) that this host owns as its"
-                            + " arguments, to update external routes.")
+                    "Run this program with the CIDRs that this host owns, to update external"
+                            + " routes.")
     String command;
 
     @Option(
             names = INTERVAL,
             paramLabel = "<time>",
-            description =
-                    "Interval at which that program runs while the ranges are unchanged. [1m]")
+            description = "Interval of --ranges-command without changes, 1s to 1h. [1m]")
     String interval;
 
     public RangesOptions(IpamOptions ipam) {

@@ -18,9 +18,8 @@ public final class NodeEgressOptions implements FlagGroup<Optional<Boolean>> {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Let containers connect to their own host's addresses whatever their egress"
-                            + " policies. [$ALLOW_EGRESS_TO_NODE, else on only after a takeover"
-                            + " from Weave Net]")
+                    "Let containers reach their own host despite egress NetworkPolicies."
+                            + " [$ALLOW_EGRESS_TO_NODE, else true only after replacing Weave Net]")
     Boolean isAllowed;
 
     /** Empty if neither the flag nor the variable is set. */

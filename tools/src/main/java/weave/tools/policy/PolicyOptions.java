@@ -13,9 +13,7 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
     @Option(
             names = "--policy",
             paramLabel = "<file>",
-            description =
-                    "Enforce the network policies in this YAML file of NetworkPolicy objects;"
-                            + " reloaded when it changes. [all traffic is allowed]")
+            description = "Enforce the network policies in this file; reloaded on change.")
     String file;
 
     @Option(
@@ -23,9 +21,7 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "Enforce the Kubernetes cluster's NetworkPolicy objects. Requires"
-                            + " --kubernetes.")
+            description = "With --kubernetes, enforce the cluster's network policies.")
     boolean ofCluster;
 
     @Option(
@@ -34,16 +30,15 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "With network policy: a container may send only from its own IP and MAC"
-                            + " addresses. [it may also use addresses without a known owner]")
+                    "With policy, containers may send only from their own IP and MAC addresses.")
     boolean isStrict;
 
     @Option(
             names = SourceRules.EXEMPT_FLAG,
             paramLabel = "<list>",
             description =
-                    "With network policy: routers and VRRP members that may send from any address,"
-                            + " as <name> or <namespace>/<name>; * is a wildcard. [none]")
+                    "Routers that may send from any address, as [<namespace>/]<name>; * is a"
+                            + " wildcard.")
     List<String> exempt = new ArrayList<>();
 
     @Option(
@@ -51,26 +46,22 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "With --expect-npc: the from and to selectors of the cluster's policies match"
-                            + " only its own pods. [they match other containers of the mesh too]")
+            description = "Match only the cluster's pods in its policies' from and to selectors.")
     boolean selectsPodsOnly;
 
     @Option(
             names = ResolverSettings.FLAG,
             paramLabel = "<list>",
             description =
-                    "DNS servers whose answers count for domainNames rules: addresses,"
-                            + " <namespace>/<service>, cluster (its DNS) and weave (this daemon's)."
-                            + " [cluster,weave]")
+                    "DNS servers trusted for domainNames rules: addresses, <namespace>/<service>,"
+                            + " cluster or weave. [cluster,weave]")
     List<String> resolvers = new ArrayList<>();
 
     @Option(
             names = ResolverSettings.GRACE_FLAG,
             paramLabel = "<time>",
             description =
-                    "How long a domainNames rule allows an address after its TTL, from 1s to 1h."
-                            + " [1m]")
+                    "How long domainNames rules allow an address after its TTL, 1s to 1h. [1m]")
     String grace;
 
     @Override

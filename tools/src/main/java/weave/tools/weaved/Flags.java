@@ -104,7 +104,7 @@ public final class Flags {
     }
 
     public static String usage() {
-        return WholeWords.in(commandLine(new WeavedOptions())).getUsageMessage();
+        return new FlagHelp().text();
     }
 
     private static CommandLine commandLine() {

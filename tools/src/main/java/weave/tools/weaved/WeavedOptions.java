@@ -38,38 +38,29 @@ import weave.tools.policy.PolicyOptions;
  */
 @Command(
         name = "weaved",
-        sortOptions = false,
-        usageHelpWidth = 80,
-        header =
-                "Connects this host to a weave overlay network: a virtual Ethernet switch across"
-                        + " hosts.%n",
-        customSynopsis = "weaved [<flag>...] [<peer>...]",
-        descriptionHeading = "%n",
+        header = "Connects this host's containers to a weave overlay network.",
+        customSynopsis = "weaved [<flag>...] [<peer>...] [@<file>]",
         description =
-                "Containers attached to the bridge reach containers on the other hosts at layer 2."
-                        + " A peer is host[:port], with port 6783 by default. One reachable peer is"
-                        + " enough; the others are discovered through it. Defaults are shown in"
-                        + " brackets.",
-        parameterListHeading = "%n",
-        optionListHeading = "%nFlags:%n",
+                "One reachable peer is enough; the others are discovered. A file holds more flags"
+                        + " and peers. Defaults are in brackets; every switch also accepts =false.",
         footer = {
             "",
-            "Environment variables: WEAVE_PASSWORD, CONN_LIMIT, WEAVE_PORT, WEAVE_MTU,"
-                + " WEAVE_KEY_LOG, WEAVE_NO_FASTDP and WEAVE_NO_BRIDGED_FASTDP set --password,"
-                + " --conn-limit, --port, --mtu, --key-log, --no-fastdp and --no-bridged-fastdp. A"
-                + " flag overrides its variable.",
+            "Environment variables: WEAVE_PASSWORD, WEAVE_PORT, WEAVE_MTU, WEAVE_KEY_LOG,"
+                    + " CONN_LIMIT, DOCKER_BRIDGE and, with any value, WEAVE_NO_FASTDP and"
+                    + " WEAVE_NO_BRIDGED_FASTDP set the corresponding flag unless it is given.",
             "",
-            "These Weave Net flags are accepted for compatibility and have no effect; the log lists"
-                    + " any that were given, with the reason: --bufsz,"
-                    + " --host-root, --peer-discovery-url, --pkt-debug, --proc-path, --profile,"
-                    + " --token.",
+            "Older spellings: -password, -port, -version; --weave-bridge for --interface;"
+                    + " --iprange and -iprange for --ipalloc-range; --init-peer-count and"
+                    + " --observer for --ipalloc-init.",
             "",
-            "Examples:",
-            "  weaved                                  the first host",
-            "  weaved --peers=host1,host2              join an existing network",
-            "  WEAVE_PASSWORD=... weaved host1         encrypt all traffic",
-            "  weaved --host=10.0.0.5 --trusted-subnets=10.0.0.0/24 host1",
-            "  weaved --datapath=xdp --uplink=eth0     kernel bypass with AF_XDP"
+            "Weave Net's flags that are accepted and ignored: --bufsz, --host-root,"
+                    + " --peer-discovery-url, --pkt-debug, --proc-path, --profile, --token.",
+            "",
+            FlagHelp.EXAMPLES,
+            "  weaved                                  start the first host",
+            "  weaved --peers=host1,host2              join a network, unencrypted",
+            "  weaved --password-file=secret host1     join with a shared password",
+            "  weave invite                            admit a host by token instead"
         })
 final class WeavedOptions {
     @Parameters(paramLabel = "<peer>", description = "Peers to connect to, like --peers.")
@@ -78,48 +69,45 @@ final class WeavedOptions {
     @Option(
             names = "--peers",
             paramLabel = "<peer>,...",
-            description = "Peers to connect to, as host[:port]; lost connections are retried.")
+            description = "Peers to connect to, as host[:port].")
     List<String> peers = new ArrayList<>();
 
     @Option(
             names = {"--interface", "--weave-bridge"},
             paramLabel = "<name>",
-            description =
-                    "Linux bridge that containers are attached to; created if missing. [weave]")
+            description = "Name of the containers' bridge. [weave]")
     String bridge;
 
     @Option(
             names = {"--port", "-port"},
             paramLabel = "<port>",
-            description =
-                    "TCP and UDP port of the mesh; the fast datapath (VXLAN) uses the next UDP"
-                            + " port. [6783]")
+            description = "TCP and UDP port of the mesh; VXLAN uses the next UDP port. [6783]")
     String port;
 
     @Option(
             names = "--host",
             paramLabel = "<address>",
-            description = "Local IP address to listen on and connect from. [all addresses]")
+            description =
+                    "Local IP address to listen on and connect from; limits the mesh to its"
+                            + " family. [all]")
     String host;
 
     @Option(
             names = "--name",
             paramLabel = "<mac>",
-            description =
-                    "Peer name in MAC address form, such as 7a:2f:9e:01:02:03; must be unique in"
-                            + " the mesh. [the bridge's MAC, or derived from the machine ID]")
+            description = "Peer name, a MAC address that is unique in the mesh. [derived]")
     String name;
 
     @Option(
             names = "--nickname",
             paramLabel = "<text>",
-            description = "Human-readable peer name, shown in status and logs. [the hostname]")
+            description = "Human-readable peer name. [the hostname]")
     String nickname;
 
     @Option(
             names = {"--password", "-password"},
             paramLabel = "<text>",
-            description = "Encrypt the mesh with this password; must be the same on every host.")
+            description = "Encrypt the mesh with this password, the same on every host.")
     String password;
 
     @Mixin PasswordOptions passwords = new PasswordOptions();
@@ -130,30 +118,28 @@ final class WeavedOptions {
             names = "--frame-cipher",
             paramLabel = "<cipher>",
             description =
-                    "Encryption cipher for sleeve between weaved peers: auto (AEGIS-128L if both"
-                        + " ends support it), aes-256-gcm or secretbox. Weave Net peers always use"
-                        + " secretbox. [auto]")
+                    "Sleeve's cipher between weaved peers: auto (prefers AEGIS-128L), aes-256-gcm"
+                            + " or secretbox. [auto]")
     String frameCipher;
 
     @Option(
             names = "--key-log",
             paramLabel = "<file>",
             description =
-                    "Write the session keys of all encrypted connections to this file, for"
-                            + " Wireshark. Anyone who can read it can decrypt the traffic. [off]")
+                    "Write session keys to this file, for Wireshark. Any reader can decrypt the"
+                            + " traffic.")
     String keyLog;
 
     @Option(
             names = "--trusted-subnets",
             paramLabel = "<cidr>,...",
-            description =
-                    "Subnets (CIDR) whose hosts exchange container traffic without encryption.")
+            description = "Hosts in these subnets exchange container traffic unencrypted.")
     List<String> trustedSubnets = new ArrayList<>();
 
     @Option(
             names = "--conn-limit",
             paramLabel = "<count>",
-            description = "Maximum number of peer connections; 0 for no limit. [200]")
+            description = "Maximum number of peer connections; 0 is unlimited. [200]")
     String connectionLimit;
 
     @Option(
@@ -162,8 +148,8 @@ final class WeavedOptions {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Disable peer discovery: connect only to the given peers. Inbound connections"
-                            + " are still accepted.")
+                    "Dial only the given peers, but accept inbound connections. Implies"
+                            + " --no-nat-traversal.")
     boolean noDiscovery;
 
     @Option(
@@ -172,50 +158,48 @@ final class WeavedOptions {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Disable incremental gossip: send weaved peers full topology and IPAM updates,"
-                            + " as for Weave Net peers.")
+                    "Disable incremental gossip: send whole records, and the full state every 30"
+                            + " s.")
     boolean noTopologyDeltas;
 
     @Option(
             names = "--min-protocol-version",
             paramLabel = "1|2",
-            description = "Minimum mesh protocol version to accept. [1]")
+            description = "Lowest mesh protocol version; 1 permits offline password guessing. [1]")
     String minProtocolVersion;
 
     @Option(
             names = "--mtu",
             paramLabel = "<bytes>",
-            description = "MTU of the bridge and the containers' interfaces, 68 to 65521. [1376]")
+            description = "MTU of the containers, 68 to 65521, the same on every host. [1376]")
     String mtu;
 
     @Option(
             names = "--http-addr",
             paramLabel = "<address>",
             description =
-                    "Listen address of the HTTP API that the weave command uses: host:port or the"
-                            + " path of a unix socket; empty disables it. [127.0.0.1:6784]")
+                    "Address of the full API: host:port or a socket path; empty disables it."
+                            + " [127.0.0.1:6784]")
     String httpAddress;
 
     @Option(
             names = "--status-addr",
             paramLabel = "<address>",
             description =
-                    "Listen address for read-only HTTP status and metrics; empty disables it."
+                    "Address of the read-only pages; may equal --http-addr. Empty disables it."
                             + " [127.0.0.1:6782]")
     String statusAddress;
 
     @Option(
             names = "--page",
             paramLabel = "loopback|everywhere|off",
-            description =
-                    "Access to the live web page (dashboard) on --http-addr and --status-addr: from"
-                            + " this host only, from any client, or off. [loopback]")
+            description = "Where --http-addr and --status-addr serve the live page. [loopback]")
     String page;
 
     @Option(
             names = "--metrics-addr",
             paramLabel = "<address>",
-            description = "Listen address that serves only Prometheus metrics. [off]")
+            description = "Address that serves only metrics.")
     String metricsAddress;
 
     @Option(
@@ -227,15 +211,15 @@ final class WeavedOptions {
     @Option(
             names = "--log-level",
             paramLabel = "debug|info|warning|error",
-            description = "Minimum severity of log messages. [info]")
+            description = "Minimum severity to log. [info]")
     String logLevel;
 
     @Option(
             names = "--time-scale",
             paramLabel = "<factor>",
             description =
-                    "For test networks: divide the protocol's heartbeat intervals and timeouts by"
-                            + " this factor; must be the same on every peer. [1]")
+                    "For tests: divide heartbeat intervals and timeouts by up to 10; the same on"
+                            + " every host. [1]")
     String timeScale;
 
     @Mixin ControlOptions control = new ControlOptions();
@@ -245,7 +229,7 @@ final class WeavedOptions {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Refuse mesh connections and tunnel packets that come from containers.")
+            description = "Refuse mesh connections and tunnel packets from containers.")
     boolean refusesPeers;
 
     @Mixin FirewallOptions firewall = new FirewallOptions();
@@ -288,7 +272,7 @@ final class WeavedOptions {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Connect to the peer list saved by the previous run.")
+            description = "Connect to the previous run's peers; no others may be given.")
     boolean resume;
 
     @Option(
@@ -297,29 +281,29 @@ final class WeavedOptions {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Take over from a running daemon that has this flag, and hand over to the"
-                            + " next.")
+                    "Take over from a running daemon with this flag, and hand over to the next.")
     boolean handover;
 
     @Option(
             names = "--health-file",
             paramLabel = "<file>",
-            description = "Rewrite this file every 5 s while the daemon is healthy, for probes.")
+            description =
+                    "While healthy, write running or standby, the system's uptime and the PID to"
+                            + " this file every 5 s.")
     String healthFile;
 
     @Option(
             names = "--docker-api",
             paramLabel = "<address>",
             description =
-                    "Address of the Docker API, used to look up containers; empty disables it."
-                            + " [unix:///var/run/docker.sock]")
+                    "Docker's API, as unix://<path> or tcp://<host>:<port>; empty disables its"
+                            + " use. [unix:///var/run/docker.sock]")
     String dockerApi;
 
     @Option(
             names = "--docker-bridge",
             paramLabel = "<name>",
-            description =
-                    "Docker's bridge, which iptables rules isolate from the overlay. [docker0]")
+            description = "Docker's bridge, which is isolated from the overlay. [docker0]")
     String dockerBridge;
 
     /** For {@code weave reset}, where no daemon runs. */
@@ -331,7 +315,7 @@ final class WeavedOptions {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Print this peer's name and exit.")
+            description = "Print the peer name and exit, writing no file.")
     boolean printPeerName;
 
     @Option(
@@ -345,7 +329,7 @@ final class WeavedOptions {
     @Option(
             names = {"--help", "-h"},
             usageHelp = true,
-            description = "Print this help and exit.")
+            description = "Print the help and exit.")
     boolean help;
 
     /** What libexec/train runs, instead of a daemon: see the package {@code weaved}. */

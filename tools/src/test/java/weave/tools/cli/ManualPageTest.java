@@ -6,12 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import weave.tools.weaved.Flags;
 
 class ManualPageTest {
     @Test
     void shouldDescribeEachCommandThatHelpNames() {
-        String page = ManualPage.of(WeaveCommand.commandLine(Map.of()).getCommandSpec(), 1);
+        String page = ManualPage.ofWeave(WeaveCommand.commandLine(Map.of()).getCommandSpec());
         assertTrue(page.startsWith(".TH WEAVE 1 \"\" \"weaved "), page);
         WeaveCommand.commandLine(Map.of())
                 .getSubcommands()
@@ -25,7 +24,9 @@ class ManualPageTest {
 
     @Test
     void shouldDescribeTheFlagsOfTheDaemon() {
-        String page = ManualPage.of(Flags.spec(), 8);
+        String page = ManualPage.ofDaemon();
+        assertTrue(page.contains("\n.SH OPTIONS\n.SS \"Common flags\"\n"), page);
+        assertTrue(page.contains("\n.SS \"DNS\"\n.TP\n.B \\-\\-no\\-dns\n"), page);
         assertTrue(page.contains("\n.TP\n.B \\-\\-peers=<peer>,...\nPeers to connect to"), page);
         assertTrue(page.contains("\n  weaved \\-\\-peers=host1,host2 "), page);
     }
@@ -34,7 +35,7 @@ class ManualPageTest {
     @Test
     void shouldHaveNoRequestsThatNobodyMeant() {
         List<String> meant = List.of(".TH", ".SH", ".SS", ".PP", ".TP", ".B", ".nf", ".fi");
-        ManualPage.of(Flags.spec(), 8)
+        ManualPage.ofDaemon()
                 .lines()
                 .filter(line -> line.startsWith("."))
                 .forEach(line -> assertTrue(meant.contains(line.split(" ")[0]), line));

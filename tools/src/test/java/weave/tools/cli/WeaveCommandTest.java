@@ -25,7 +25,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import weave.tools.support.Version;
-import weave.tools.weaved.Flags;
 
 /** The command against another HTTP server, which says what it was asked. */
 class WeaveCommandTest {
@@ -413,10 +412,19 @@ class WeaveCommandTest {
     }
 
     @Test
+    void shouldListOnlyTheCommonFlagsOfTheDaemonWhenLaunchPrintsHelp() {
+        assertEquals(0, run("help", "launch"));
+        assertTrue(out.toString().contains("\n  --password-file=<path> "), out.toString());
+        assertFalse(out.toString().contains("--xdp-mode"), out.toString());
+    }
+
+    @Test
     void shouldBreakLinesOfHelpAtBlanksAlone() {
-        String help = Flags.usage();
+        assertEquals(0, run("--help"));
+        assertEquals(0, run("launch", "--help"));
+        String help = out.toString();
         for (String whole :
-                List.of("[127.0.0.1:6784]", "7a:2f:9e:01:02:03", "[unix:///var/run/docker.sock]")) {
+                List.of("127.0.0.1:6784]", "/etc/weave/weaved.conf", "[10.32.0.0/12]")) {
             assertTrue(help.contains(whole), whole);
         }
         assertTrue(help.chars().allMatch(c -> c < 0x7F), "what stood in for punctuation is gone");

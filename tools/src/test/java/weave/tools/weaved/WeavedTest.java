@@ -9,10 +9,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import weave.tools.daemon.StateLock;
@@ -37,57 +34,8 @@ class WeavedTest {
     @Test
     void shouldPrintHowToUseItWhenAsked() throws Exception {
         assertEquals(0, run("--help"));
-        String help = text(out);
         assertEquals("", text(err));
-        for (String flag :
-                """
-                peers port host name nickname password trusted-subnets conn-limit no-discovery
-                no-topology-deltas
-                min-protocol-version mtu http-addr status-addr db-prefix log-level
-                print-peer-name version interface batch idle threads cpus huge-pages busy-poll
-                socket-buffers offloads arp-answers dscp
-                datapath docker-api expect-npc host-root ipalloc-init ipalloc-range
-                ipalloc-default-subnet no-dns
-                no-fastdp resume
-                """
-                        .split("\\s+")) {
-            assertTrue(help.contains("--" + flag), flag);
-        }
-        assertTrue(help.contains("Examples:"), help);
-        help.lines().forEach(line -> assertTrue(line.length() <= 80, line));
-    }
-
-    @Test
-    void shouldListOnlyHiddenFlagsAsWithoutEffectWhenPrintingHelp() throws Exception {
-        assertEquals(0, run("--help"));
-        String[] parts = text(out).split("accepted for compatibility", 2);
-        List<String> ignored = flagsIn(parts[1].substring(0, parts[1].indexOf("Examples:")));
-        assertTrue(ignored.contains("--bufsz"), parts[1]);
-        assertEquals(List.of(), flagsIn(parts[0]).stream().filter(ignored::contains).toList());
-    }
-
-    @Test
-    void shouldHaveEveryFlagInTheManualWhenHelpDescribesIt() throws Exception {
-        assertEquals(0, run("--help"));
-        List<String> described =
-                text(out)
-                        .lines()
-                        .filter(line -> line.matches(" {2,6}-.*"))
-                        .map(line -> flagsIn(line.strip().split("[=\\[]")[0]))
-                        .flatMap(List::stream)
-                        .toList();
-        assertTrue(described.contains("--no-dns"), described.toString());
-        List<String> manual = flagsIn(Files.readString(Path.of("../docs/operating/weaved.md")));
-        assertEquals(List.of(), described.stream().filter(f -> !manual.contains(f)).toList());
-    }
-
-    /** Without those that a line break has split at a hyphen. */
-    private static List<String> flagsIn(String text) {
-        return Pattern.compile("--[a-z0-9]+(-[a-z0-9]+)*(?![a-z0-9-])")
-                .matcher(text)
-                .results()
-                .map(MatchResult::group)
-                .toList();
+        assertEquals(new FlagHelp().text(), text(out));
     }
 
     @Test

@@ -12,17 +12,15 @@ public final class ControlOptions {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "Make the HTTP API read-only over TCP. Root and the group weave make changes"
-                            + " through the control socket.")
+            description = "Accept changes only on the control socket.")
     boolean isHttpReadOnly;
 
     @Option(
             names = "--control-socket",
             paramLabel = "<path>",
             description =
-                    "Unix socket with the full HTTP API, for root and the group weave. [with"
-                            + " --http-read-only: /run/weave/control.sock]")
+                    "Socket with the full API, for root and the group weave. [with"
+                            + " --http-read-only, /run/weave/control.sock]")
     String socket;
 
     /** Not a flag: {@code Flags} derives it from the whole command line. */

@@ -12,9 +12,8 @@ public final class IdentityOptions {
             names = IdentitySettings.FLAG,
             paramLabel = "<path>",
             description =
-                    "Do not start without the host key and certificate in this file. weave invite"
-                            + " and weave join create the file and add the flag. [<db-prefix>"
-                            + "identity, if it exists]")
+                    "Do not start without the member's key in this file. [<db-prefix>identity, if"
+                            + " present]")
     String file;
 
     /** Not a flag: {@code Flags} derives it from the whole command line. */

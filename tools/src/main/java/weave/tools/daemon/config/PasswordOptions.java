@@ -10,9 +10,8 @@ public final class PasswordOptions {
             names = "--password-file",
             paramLabel = "<path>",
             description =
-                    "Encrypt the mesh with the passwords in this file (one per line) or directory"
-                        + " (one per file). Peers with any of them are accepted. Reloaded when it"
-                        + " changes.")
+                    "Encrypt the mesh with the passwords in this file or directory; reloaded on"
+                            + " change.")
     String file;
 
     @Option(
@@ -20,9 +19,7 @@ public final class PasswordOptions {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "Also connect, unencrypted, to peers without a password or certificate, while"
-                            + " encryption is being enabled in a running mesh.")
+            description = "Also connect, unencrypted, to peers without a password or certificate.")
     boolean isTransition;
 
     /**

@@ -11,9 +11,7 @@ public final class AutoAttachOptions implements FlagGroup<Boolean> {
     @Option(
             names = "--attach",
             paramLabel = "label",
-            description =
-                    "With label: attach Docker containers automatically at start if they have"
-                            + " WEAVE_CIDR as a label or environment variable. [none]")
+            description = "Attach starting containers that have WEAVE_CIDR.")
     String attach;
 
     @Override

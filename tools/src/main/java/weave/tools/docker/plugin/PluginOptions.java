@@ -19,24 +19,22 @@ public final class PluginOptions implements FlagGroup<Optional<PluginSettings>> 
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "Enable the Docker network plugin (driver weavemesh), for docker run --network"
-                            + " weave.")
+            description = "Enable the Docker network plugin.")
     boolean isOn;
 
     @Option(
             names = "--plugin-mesh-socket",
             paramLabel = "<path>",
             description =
-                    "Unix socket of the Docker network driver weavemesh."
-                            + " [/run/docker/plugins/weavemesh.sock]")
+                    "Socket of the network driver, which Docker names after it; empty disables"
+                            + " it. [/run/docker/plugins/weavemesh.sock]")
     String meshSocket;
 
     @Option(
             names = "--plugin-socket",
             paramLabel = "<path>",
             description =
-                    "Unix socket of the Docker network driver weave, for Swarm."
+                    "Socket of Swarm's driver; empty disables it."
                             + " [/run/docker/plugins/weave.sock]")
     String socket;
 
@@ -45,7 +43,7 @@ public final class PluginOptions implements FlagGroup<Optional<PluginSettings>> 
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Run as a Docker managed plugin (v2), the network driver for Swarm.")
+            description = "Run as a managed plugin, for Swarm.")
     boolean isManaged;
 
     @Option(
@@ -53,8 +51,7 @@ public final class PluginOptions implements FlagGroup<Optional<PluginSettings>> 
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "With --plugin-v2: route the containers' multicast traffic over the overlay.")
+            description = "With --plugin-v2, route multicast over the overlay.")
     boolean hasMulticast;
 
     /** Empty if the plugin is disabled. */

@@ -31,16 +31,16 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Enable the Docker API proxy, which attaches containers before their entrypoint"
-                            + " runs; see weave env.")
+                    "Enable the proxy, which attaches containers before their entrypoint runs.")
     boolean isOn;
 
     @Option(
             names = "-H",
             paramLabel = "<address>",
             description =
-                    "Listen address of the Docker API proxy: unix://<path> or tcp://<host>:<port>;"
-                            + " may be repeated. [unix:///var/run/weave/weave.sock]")
+                    "Listen address, as for --docker-api; repeatable. The default port is 12375."
+                            + " [unix:///var/run/weave/weave.sock, or TCP if DOCKER_HOST names"
+                            + " this host]")
     List<String> addresses = new ArrayList<>();
 
     @Option(
@@ -48,9 +48,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "Proxy: do not allocate IP addresses by default; attach only containers that"
-                            + " have WEAVE_CIDR.")
+            description = "Attach only containers that have WEAVE_CIDR.")
     boolean noDefaultAddress;
 
     @Option(
@@ -58,7 +56,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Proxy: do not rewrite /etc/hosts with the container's overlay address.")
+            description = "Keep Docker's address in /etc/hosts.")
     boolean noRewriteHosts;
 
     @Option(
@@ -66,7 +64,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Proxy: do not add a multicast route through the overlay interface.")
+            description = "Do not route multicast over the overlay.")
     boolean noMulticastRoute;
 
     @Option(
@@ -74,7 +72,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Proxy: show the overlay IP and MAC address in docker inspect.")
+            description = "Show the overlay's addresses in docker inspect.")
     boolean rewriteInspect;
 
     @Option(
@@ -82,29 +80,25 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Proxy: do not configure containers to use this daemon's DNS server.")
+            description = "Do not set containers' DNS server.")
     boolean withoutDns;
 
     @Option(
             names = "--hostname-from-label",
             paramLabel = "<label>",
-            description = "Proxy: take the container's hostname from this Docker label.")
+            description = "Derive missing hostnames from this label, not the container's name.")
     String hostnameLabel;
 
     @Option(
             names = "--hostname-match",
             paramLabel = "<pattern>",
-            description =
-                    "Proxy: Go regular expression matched against the container name to derive its"
-                            + " hostname; may have (?P<name>...) groups. [(.*)]")
+            description = "Go regular expression to replace in derived hostnames. [(.*)]")
     String hostnameMatch;
 
     @Option(
             names = "--hostname-replacement",
             paramLabel = "<text>",
-            description =
-                    "Proxy: replacement for --hostname-match that yields the hostname; $1, $name or"
-                            + " $${name} inserts a group. [$1]")
+            description = "Replacement for each match; $1, $name or $${name} inserts a group. [$1]")
     String hostnameReplacement;
 
     @Option(
@@ -112,7 +106,7 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Proxy: require TLS from TCP clients.")
+            description = "Require TLS from TCP clients, without verifying them.")
     boolean tls;
 
     @Option(
@@ -120,27 +114,19 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "Proxy: require TLS and a client certificate signed by --tlscacert (mutual"
-                            + " TLS).")
+            description = "Require TLS and a client certificate.")
     boolean tlsVerify;
 
     @Option(
             names = "--tlscacert",
             paramLabel = "<file>",
-            description = "Proxy: CA certificate for verifying TLS clients.")
+            description = "CA certificate for verifying clients.")
     String tlsAuthority;
 
-    @Option(
-            names = "--tlscert",
-            paramLabel = "<file>",
-            description = "Proxy: TLS server certificate.")
+    @Option(names = "--tlscert", paramLabel = "<file>", description = "The proxy's certificate.")
     String tlsCertificate;
 
-    @Option(
-            names = "--tlskey",
-            paramLabel = "<file>",
-            description = "Proxy: private key of the TLS server certificate.")
+    @Option(names = "--tlskey", paramLabel = "<file>", description = "The proxy's private key.")
     String tlsKey;
 
     @Option(
@@ -149,8 +135,8 @@ public final class ProxyOptions implements FlagGroup<Optional<ProxySettings>> {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Proxy: serve TCP clients without TLS, whatever dockerd requires. Any client"
-                            + " then has root on this host.")
+                    "Serve plain TCP instead of following dockerd's TLS settings. Any client then"
+                            + " has root.")
     boolean noDetectTls;
 
     /** Empty if there is no proxy. */

@@ -20,25 +20,21 @@ public final class KubernetesOptions implements FlagGroup<Optional<KubernetesSet
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "Run on a Kubernetes node: discover the other nodes from the API server and"
-                            + " connect to them as peers.")
+            description = "Get the other nodes from the API server and connect to them.")
     public boolean isOn;
 
     @Option(
             names = "--kubeconfig",
             paramLabel = "<file>",
-            description =
-                    "Kubeconfig file with the Kubernetes API server's address and credentials. [the"
-                            + " pod's service account]")
+            description = "The API server's address and credentials. [the pod's service account]")
     String kubeconfig;
 
     @Option(
             names = "--reclaim-after",
             paramLabel = "<time>",
             description =
-                    "Timeout after which peers reclaim the IP address ranges of a Kubernetes node"
-                            + " that is unreachable but not deleted. [never]")
+                    "Reclaim the address ranges of a node that is unreachable for this long."
+                            + " [never]")
     String reclaimAfter;
 
     @Option(
@@ -47,8 +43,8 @@ public final class KubernetesOptions implements FlagGroup<Optional<KubernetesSet
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Apply the security flags recorded in the Kubernetes ConfigMap weave-net when"
-                            + " the cluster was first installed. Flags given here override them.")
+                    "Apply the security flags recorded at the cluster's installation, unless"
+                            + " overridden.")
     boolean hasSafeguards;
 
     @Option(
@@ -56,17 +52,15 @@ public final class KubernetesOptions implements FlagGroup<Optional<KubernetesSet
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description =
-                    "Translate Kubernetes ClusterIPs at each pod's port. With false, kube-proxy"
-                            + " serves new connections, and translated ones continue. [true]")
+            description = "Translate ClusterIPs at each pod's port, bypassing kube-proxy. [true]")
     Boolean translatesServices;
 
     @Option(
             names = "--daemon-pod",
             paramLabel = "<name>",
             description =
-                    "This daemon's pod in the Kubernetes DaemonSet weave-net. With --handover, the"
-                            + " daemon waits on standby while another pod's daemon runs.")
+                    "This daemon's pod. With --handover, stand by for other pods' daemons; never"
+                            + " replace one outside a pod.")
     String daemonPod;
 
     /** Empty without {@code --kubernetes}. */

@@ -22,15 +22,12 @@ public final class TraversalOptions implements FlagGroup<TraversalSettings> {
             names = ADVERTISE,
             paramLabel = "<address>[:<port>],...",
             description =
-                    "Public IP address or DNS name at which a NAT forwards TCP and UDP to this"
-                            + " host's mesh port.")
+                    "Up to 8 public addresses or DNS names that a NAT forwards to the mesh port.")
     List<String> advertised = new ArrayList<>();
 
     @Option(
             names = "--no-nat-traversal",
-            description =
-                    "Do not try private addresses, advertised addresses or hole punching; relay"
-                            + " instead.")
+            description = "Do not try private addresses, advertised addresses or hole punching.")
     boolean noTraversal;
 
     @Option(

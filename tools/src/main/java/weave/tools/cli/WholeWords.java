@@ -1,4 +1,4 @@
-package weave.tools.weaved;
+package weave.tools.cli;
 
 import java.util.Arrays;
 import java.util.List;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
  * in the middle of addresses and flags; so it gets other characters in their place, of the same
  * width, between which no line ends.
  */
-public final class WholeWords extends Help {
+final class WholeWords extends Help {
     /** The first of those that Unicode leaves to private use. */
     private static final int STAND_INS = 0xE000;
 
@@ -26,7 +26,7 @@ public final class WholeWords extends Help {
     }
 
     /** Has a command, and those below it, print such help. */
-    public static CommandLine in(CommandLine line) {
+    static CommandLine in(CommandLine line) {
         line.setHelpFactory(WholeWords::new);
         restore(line);
         return line;
