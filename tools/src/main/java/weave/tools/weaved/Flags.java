@@ -103,10 +103,6 @@ public final class Flags {
         return commandLine().getCommandSpec();
     }
 
-    public static String usage() {
-        return new FlagHelp().text();
-    }
-
     private static CommandLine commandLine() {
         return commandLine(new WeavedOptions());
     }

@@ -75,7 +75,7 @@ public final class Weaved {
                 shutdown.passSignals();
             }
             switch (flags.mode()) {
-                case SHOW_HELP -> out.print(Flags.usage());
+                case SHOW_HELP -> out.print(new FlagHelp().text());
                 case SHOW_VERSION -> out.println("weaved " + Version.current());
                 case REHEARSE -> Rehearsal.run(flags.rehearsalFolder());
                 case SHOW_PEER_NAME -> out.println(printableName(flags.config(environment).node()));
