@@ -17,7 +17,7 @@ public record BigTcpMetrics(Supplier<BigTcpReport> report, LongSupplier packetsS
     private static final Series PACKETS =
             Series.counter(
                     "weave_big_tcp_packets_sent_total",
-                    "Packets above 64 KB that the kernel datapath has sent to neighbours.");
+                    "Packets above 64 KB sent by the kernel datapath.");
 
     @Override
     public String title() {

@@ -13,7 +13,7 @@ public final class ConnectionTableMetrics implements MetricGroup {
     private static final Series CAPACITY =
             Series.gauge(
                     "weave_connection_table_capacity",
-                    "Entries that the endpoint programs' connection table has room for.");
+                    "Capacity of the connection table, in entries.");
     private static final Series ENTRIES =
             Series.gauge(
                     "weave_connection_table_entries",

@@ -13,7 +13,7 @@ public final class FastDatapathMetrics implements MetricGroup {
     private static final Series TROUBLES =
             Series.gauge(
                     "weave_fastdp_refusals",
-                    "Problems that the kernel datapath reports: refused operations and losses.");
+                    "Refused operations and losses that the kernel datapath reports.");
 
     private final Supplier<KernelDatapathStatus> kernel;
 

@@ -22,9 +22,11 @@ public final class FlowMetrics implements MetricGroup {
                     "Connections between workloads, with --flow-metrics. The client's host counts"
                             + " direction egress, the server's ingress.");
     private static final Series FAILED =
-            series("failed_connections", "Those that were refused, denied or not answered.");
-    private static final Series PACKETS = series("packets", "Their packets in both directions.");
-    private static final Series BYTES = series("bytes", "Their bytes in both directions.");
+            series("failed_connections", "Connections refused, denied or not answered.");
+    private static final Series PACKETS =
+            series("packets", "Packets between workloads, in both directions.");
+    private static final Series BYTES =
+            series("bytes", "Bytes between workloads, in both directions.");
 
     private final Map<Labels, Total> totals = new HashMap<>();
 

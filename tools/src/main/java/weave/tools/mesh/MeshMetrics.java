@@ -44,7 +44,7 @@ public final class MeshMetrics implements MetricGroup {
     private static final Series SENT =
             Series.counter(
                     "weave_connection_sent_bytes_total",
-                    "Payload of the datagrams sent to the neighbour.",
+                    "Datagram payload sent to the neighbour.",
                     OF_CONNECTION);
     private static final Series SENT_DATAGRAMS =
             Series.counter(
@@ -54,12 +54,12 @@ public final class MeshMetrics implements MetricGroup {
     private static final Series RECEIVED =
             Series.counter(
                     "weave_connection_received_bytes_total",
-                    "Payload of the datagrams received from the neighbour and accepted.",
+                    "Datagram payload accepted from the neighbour.",
                     OF_CONNECTION);
     private static final Series RECEIVED_DATAGRAMS =
             Series.counter(
                     "weave_connection_received_datagrams_total",
-                    "Datagrams received from the neighbour and accepted.",
+                    "Datagrams accepted from the neighbour.",
                     OF_CONNECTION);
 
     private final Supplier<MeshStatus> mesh;

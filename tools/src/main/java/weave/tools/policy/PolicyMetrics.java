@@ -43,11 +43,11 @@ public final class PolicyMetrics implements MetricGroup {
     private static final Series INCOMPLETE =
             Series.counter(
                     "weave_policy_dns_incomplete_answers_total",
-                    "DNS answers of which not all addresses were stored.");
+                    "DNS answers whose addresses were not all stored.");
     private static final Series EVICTED =
             Series.counter(
                     "weave_policy_dns_evicted_addresses_total",
-                    "Addresses that were removed from a full table before they expired.");
+                    "Unexpired addresses evicted from a full table.");
 
     private final Supplier<Snapshot> numbers;
 
