@@ -47,7 +47,7 @@ final class LostReservations {
         ticksLeft = TICKS;
         problem =
                 new IpamProblem(
-                        "UnknownReservations",
+                        IpamReasons.UNKNOWN_RESERVATIONS,
                         false,
                         universe.toString(),
                         "this host started without its saved state. "

@@ -130,7 +130,7 @@ final class ProblemFinder {
     private static IpamProblem duplicate(long address, List<String> holders) {
         String text = Ipv4.format(address);
         return new IpamProblem(
-                "DuplicateAddress",
+                IpamReasons.DUPLICATE_ADDRESS,
                 true,
                 text,
                 text + " is in use more than once: " + Phrases.list(holders),
@@ -141,7 +141,7 @@ final class ProblemFinder {
         String text = Ipv4.format(address);
         String holder = estate.uses().active().get(address).getFirst().holder();
         return new IpamProblem(
-                "ClaimDenied",
+                IpamReasons.CLAIM_DENIED,
                 false,
                 text,
                 "%s uses %s, which its owner %s does not release"
@@ -163,7 +163,7 @@ final class ProblemFinder {
                 hasNoRing ? "no address is" : "nothing from " + Phrases.list(unverified) + " is";
         return Optional.of(
                 new IpamProblem(
-                        "AllocationHeld",
+                        IpamReasons.ALLOCATION_HELD,
                         hasNoRing,
                         estate.config().universe().toString(),
                         ("this host started without a saved ring, so %s allocated without a"
@@ -197,7 +197,7 @@ final class ProblemFinder {
                         .filter(ring -> !ring.universe().equals(estate.universe()))
                         .isPresent();
         return new IpamProblem(
-                "RingConflict",
+                IpamReasons.RING_CONFLICT,
                 true,
                 peer.toString(),
                 estate.display(peer)

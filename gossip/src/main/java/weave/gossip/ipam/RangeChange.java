@@ -48,7 +48,7 @@ final class RangeChange {
         if (obstacle.isPresent()) {
             refusal =
                     new IpamProblem(
-                            "RangeChangeRefused",
+                            IpamReasons.RANGE_CHANGE_REFUSED,
                             false,
                             configured.universe().toString(),
                             "--ipalloc-range=%s is refused and %s stays in use: %s"

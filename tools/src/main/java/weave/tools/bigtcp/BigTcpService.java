@@ -19,6 +19,7 @@ import weave.tools.bigtcp.LimitReconciler.Outcome;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.daemon.report.Report;
 import weave.tools.host.monitor.HostSnapshot;
 import weave.tools.host.monitor.HostState;
@@ -153,7 +154,7 @@ public final class BigTcpService implements Service {
         }
         return List.of(
                 Finding.warn(
-                        "BigTcpUnavailable",
+                        Reasons.BIG_TCP_UNAVAILABLE,
                         "--big-tcp",
                         "BIG TCP is off: " + obstacle(allowance, names),
                         "remove the cause, or set --big-tcp=auto"));

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.Finding.Severity;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.FileTrouble;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
@@ -78,7 +79,7 @@ final class CniInstaller implements AutoCloseable {
             files.missingPlugin().ifPresent(warning -> LOG.log(Level.WARNING, warning));
             hasInstalledPrograms = true;
         } catch (IOException failed) {
-            found.add(writeFailure("CniPluginNotInstalled", files.hasPrograms(), failed));
+            found.add(writeFailure(Reasons.CNI_PLUGIN_NOT_INSTALLED, files.hasPrograms(), failed));
         }
     }
 
@@ -92,7 +93,11 @@ final class CniInstaller implements AutoCloseable {
             }
             hasInstalledConfiguration = true;
         } catch (IOException failed) {
-            found.add(writeFailure("CniConfigurationNotWritten", files.hasConfiguration(), failed));
+            found.add(
+                    writeFailure(
+                            Reasons.CNI_CONFIGURATION_NOT_WRITTEN,
+                            files.hasConfiguration(),
+                            failed));
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
 import weave.gossip.store.StateStore;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.daemon.report.Report;
 import weave.tools.host.Distribution;
 import weave.tools.support.http.Request;
@@ -242,7 +243,7 @@ public final class CniService implements Service {
         if (hasPods && !hasLimits) {
             findings.add(
                     Finding.warn(
-                            "AddressAnnotationsUnlimited",
+                            Reasons.ADDRESS_ANNOTATIONS_UNLIMITED,
                             AnnotationLimits.FLAG,
                             "any pod can take any address by annotation, also outside the range",
                             "add "
@@ -254,7 +255,7 @@ public final class CniService implements Service {
                 .failure()
                 .map(reason ->
                         Finding.warn(
-                                "PublishedPortsFailing",
+                                Reasons.PUBLISHED_PORTS_FAILING,
                                 "iptables",
                                 "cannot update the rules for Podman's published ports: " + reason,
                                 "check that iptables works on this host; the daemon retries"))

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.FileTrouble;
 import weave.tools.support.http.Json;
 import weave.tools.support.http.RefusalException;
@@ -52,7 +53,7 @@ record ConfigurationCheck(CniFiles files) {
 
     private Finding missing() {
         return Finding.fail(
-                "CniConfigurationMissing",
+                Reasons.CNI_CONFIGURATION_MISSING,
                 files.configuration().toString(),
                 files.configuration() + " was removed, so new CNI containers do not use weaved",
                 "restart the daemon to restore it");
@@ -64,13 +65,13 @@ record ConfigurationCheck(CniFiles files) {
         }
         if (file.equals(files.configuration()) || file.equals(files.configuration().getParent())) {
             return Finding.fail(
-                    "CniConfigurationInvalid",
+                    Reasons.CNI_CONFIGURATION_INVALID,
                     file.toString(),
                     "runtimes cannot use " + file + ": " + reason,
                     "correct it, or delete it and restart the daemon");
         }
         return Finding.warn(
-                "CniConfigurationShadowed",
+                Reasons.CNI_CONFIGURATION_SHADOWED,
                 file.toString(),
                 "runtimes use "
                         + file
@@ -97,7 +98,7 @@ record ConfigurationCheck(CniFiles files) {
     /** Only a warning, because the runtime may search further folders. */
     private Finding missingPlugin(Path file, String name) {
         return Finding.warn(
-                "CniPluginMissing",
+                Reasons.CNI_PLUGIN_MISSING,
                 name,
                 "%s needs the plugin %s, which is not in %s; without it no container starts"
                         .formatted(file, name, files.programFolders()),
@@ -110,7 +111,7 @@ record ConfigurationCheck(CniFiles files) {
         }
         return Optional.of(
                 Finding.warn(
-                        "HostPortsUnavailable",
+                        Reasons.HOST_PORTS_UNAVAILABLE,
                         PORTMAP,
                         "host ports do not work, because " + file + " does not chain portmap",
                         (files.find(PORTMAP).isPresent()

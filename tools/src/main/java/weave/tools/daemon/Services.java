@@ -273,7 +273,7 @@ public final class Services implements AutoCloseable {
 
     private static Finding down(String service, String trouble) {
         return Finding.fail(
-                "RequiredServiceDown",
+                Reasons.REQUIRED_SERVICE_DOWN,
                 service,
                 trouble,
                 "the daemon is not ready until it has started; see the log");

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import weave.gossip.store.StateStore;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
 
@@ -49,7 +50,7 @@ public final class StateService implements Service {
     public List<Finding> findings() {
         String remedy = "free some space on that disk, or mount it writable";
         return trouble().stream()
-                .map(message -> Finding.fail("StateNotWritable", "state", message, remedy))
+                .map(message -> Finding.fail(Reasons.STATE_NOT_WRITABLE, "state", message, remedy))
                 .toList();
     }
 

@@ -13,6 +13,7 @@ import weave.tools.daemon.Closer;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.host.firewall.ContainerBridges;
 import weave.tools.host.firewall.ContainerPeerFirewall;
 import weave.tools.host.firewall.FirewallException;
@@ -103,7 +104,7 @@ public final class ConfinementService implements Service {
 
     private static Finding finding(String failure) {
         return Finding.fail(
-                "PeerRulesMissing",
+                Reasons.PEER_RULES_MISSING,
                 FLAG,
                 "no new mesh connections: cannot install the rules that refuse containers: "
                         + failure,

@@ -12,13 +12,13 @@ import java.util.function.Supplier;
 import weave.kernel.endpoint.ConnectionCounts;
 import weave.kernel.endpoint.TablePressure;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 
 /**
  * The occupancy of the connection table and what a lack of room has caused, for status, metrics and
  * findings. Updated by one thread; read by any.
  */
 final class ConnectionTableMonitor {
-    static final String REASON = "ConnectionTableFull";
 
     private static final Logger LOG = System.getLogger("weaved");
     private static final Duration COUNT_INTERVAL = Duration.ofSeconds(30);
@@ -118,15 +118,21 @@ final class ConnectionTableMonitor {
     private Optional<Finding> finding() {
         if (isRecent(refusedNanos)) {
             String effect = "new connections that need an entry were dropped";
-            return Optional.of(Finding.fail(REASON, "connections", message(effect), REMEDY));
+            return Optional.of(
+                    Finding.fail(
+                            Reasons.CONNECTION_TABLE_FULL, "connections", message(effect), REMEDY));
         }
         if (isRecent(untrackedNanos)) {
             String effect = "new connections were left to netfilter";
-            return Optional.of(Finding.warn(REASON, "connections", message(effect), REMEDY));
+            return Optional.of(
+                    Finding.warn(
+                            Reasons.CONNECTION_TABLE_FULL, "connections", message(effect), REMEDY));
         }
         if (counts.establishedEntries() > counts.capacity() / 2) {
             String effect = "the heaviest client may soon get no more";
-            return Optional.of(Finding.warn(REASON, "connections", message(effect), REMEDY));
+            return Optional.of(
+                    Finding.warn(
+                            Reasons.CONNECTION_TABLE_FULL, "connections", message(effect), REMEDY));
         }
         return Optional.empty();
     }

@@ -3,6 +3,7 @@ package weave.tools.datapath;
 import java.util.List;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.host.firewall.EspFirewall;
 
 /** Reports ESP rules that were removed and cannot be restored. */
@@ -17,7 +18,7 @@ public record EspRulesService(EspFirewall firewall) implements Service {
         return firewall.trouble().stream()
                 .map(trouble ->
                         Finding.fail(
-                                "EspRulesMissing",
+                                Reasons.ESP_RULES_MISSING,
                                 "iptables",
                                 "encrypted connections use sleeve, because the ESP rules"
                                         + " cannot be restored: "

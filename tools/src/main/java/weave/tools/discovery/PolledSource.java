@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import weave.gossip.store.StateStore;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.FileTrouble;
 
 /**
@@ -107,7 +108,8 @@ final class PolledSource {
                         : "fix the source; its last list stays in use";
         return Optional.of(failure)
                 .filter(message -> !message.isEmpty())
-                .map(message -> Finding.warn("PeerSourceFailing", source.flag(), message, remedy));
+                .map(message ->
+                        Finding.warn(Reasons.PEER_SOURCE_FAILING, source.flag(), message, remedy));
     }
 
     private static String oneLine(String text) {

@@ -17,6 +17,7 @@ import weave.gossip.dns.server.DnsServer;
 import weave.kernel.link.Namespace;
 import weave.linux.LinuxException;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
 
@@ -190,7 +191,7 @@ final class InternalListeners implements AutoCloseable {
             }
             failure =
                     Finding.warn(
-                            "InternalDnsUnavailable",
+                            Reasons.INTERNAL_DNS_UNAVAILABLE,
                             subject,
                             message,
                             "check that iptables and nsenter are installed; weaved retries");

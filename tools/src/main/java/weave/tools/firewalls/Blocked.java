@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.firewalls.verdict.Packet;
 
 /** The part of the needed traffic that one firewall blocks, and the findings that say so. */
@@ -38,7 +39,7 @@ record Blocked(String firewall, NeededTraffic traffic, Predicate<Packet> isBlock
 
     Finding containers(Finding.Severity severity, List<String> kinds, String where, String remedy) {
         return new Finding(
-                "FirewallBlocksContainers",
+                Reasons.FIREWALL_BLOCKS_CONTAINERS,
                 severity,
                 firewall,
                 firewall + " blocks " + String.join(", ", kinds) + where,
@@ -50,7 +51,7 @@ record Blocked(String firewall, NeededTraffic traffic, Predicate<Packet> isBlock
         List<String> ports =
                 closed.stream().map(one -> one.port() + "/" + one.protocolName()).toList();
         return Finding.warn(
-                "FirewallBlocksMesh",
+                Reasons.FIREWALL_BLOCKS_MESH,
                 firewall,
                 firewall + " blocks the mesh ports " + String.join(", ", ports) + where,
                 remedy);

@@ -15,6 +15,7 @@ import weave.linux.LinuxException;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.firewalls.verdict.Ruleset;
 import weave.tools.host.InterfaceSettings;
 import weave.tools.host.firewall.ContainerBridges;
@@ -295,7 +296,7 @@ public final class FirewallService implements Service {
 
     private static Finding notConfigured(String why) {
         return Finding.warn(
-                "FirewallNotConfigured",
+                Reasons.FIREWALL_NOT_CONFIGURED,
                 FirewallOptions.FLAG,
                 "cannot configure the host's firewall: " + why,
                 "correct that error; the daemon retries every 5 s");

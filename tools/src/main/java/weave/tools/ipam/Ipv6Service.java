@@ -13,6 +13,7 @@ import weave.gossip.mesh.MeshRouter;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.AddressTwins;
 
@@ -70,7 +71,7 @@ public final class Ipv6Service implements Service {
         return obstacle.or(() -> misfit)
                 .map(reason ->
                         new Finding(
-                                "Ipv6Unavailable",
+                                Reasons.IPV6_UNAVAILABLE,
                                 pool.ipv6().isOnly()
                                         ? Finding.Severity.FAIL
                                         : Finding.Severity.WARN,
@@ -82,7 +83,7 @@ public final class Ipv6Service implements Service {
     private Finding mismatch(Announcement other) {
         String nickname = mesh.peers().find(other.peer()).orElseThrow().nickName();
         return Finding.warn(
-                "Ipv6PrefixMismatch",
+                Reasons.IPV6_PREFIX_MISMATCH,
                 other.prefix().toString(),
                 "%s(%s) has the IPv6 prefix %s, and this host has %s"
                         .formatted(

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import weave.gossip.ipam.Cidr;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.OperatorCommand;
 
 /** Runs the ranges command when it is due. One thread publishes; any thread may read. */
@@ -106,7 +107,8 @@ final class RangesPublisher {
                 "fix the command. Test it with the arguments from the log: without any, it"
                         + " withdraws this host's routes";
         return failure.map(message ->
-                Finding.warn("RangesCommandFailing", RangesOptions.COMMAND, message, remedy));
+                Finding.warn(
+                        Reasons.RANGES_COMMAND_FAILING, RangesOptions.COMMAND, message, remedy));
     }
 
     RangesMetrics metrics() {

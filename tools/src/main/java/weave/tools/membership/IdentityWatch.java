@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import weave.gossip.membership.HostIdentity;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.FileTrouble;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
@@ -62,7 +63,7 @@ final class IdentityWatch implements AutoCloseable {
 
     private static Finding unusable(String path, String why) {
         return Finding.fail(
-                "IdentityFileUnusable",
+                Reasons.IDENTITY_FILE_UNUSABLE,
                 path,
                 "this host's key is no longer in %s: %s; the next restart ends its membership"
                         .formatted(path, why),
@@ -73,7 +74,7 @@ final class IdentityWatch implements AutoCloseable {
 
     private static Finding exposed(String path) {
         return Finding.warn(
-                "IdentityFileExposed",
+                Reasons.IDENTITY_FILE_EXPOSED,
                 path,
                 "other local users have access to this host's key in " + path,
                 "chmod 600 "

@@ -21,6 +21,7 @@ import weave.gossip.membership.LogStore;
 import weave.gossip.membership.Membership;
 import weave.gossip.membership.MembershipException;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.AtomicFile;
 import weave.tools.support.FileTrouble;
 import weave.tools.support.task.Scheduler;
@@ -123,7 +124,7 @@ final class LogFile implements LogStore, AutoCloseable {
         return writer.trouble()
                 .map(why ->
                         Finding.fail(
-                                "MembershipLogUnwritable",
+                                Reasons.MEMBERSHIP_LOG_UNWRITABLE,
                                 path.toString(),
                                 why + "; no host can join here, and a restart would lose changes",
                                 "free space on the disk, or make it writable; weaved retries"));

@@ -8,6 +8,7 @@ import weave.gossip.membership.Membership;
 import weave.gossip.membership.MeshMembership;
 import weave.gossip.membership.Refusal;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 
 /** The problems of a member that follow from the log and the connections. */
 final class MembershipFindings {
@@ -34,7 +35,7 @@ final class MembershipFindings {
         if (logBytes > LOG_WARNING_BYTES) {
             findings.add(
                     Finding.warn(
-                            "MembershipLogFull",
+                            Reasons.MEMBERSHIP_LOG_FULL,
                             "log",
                             "the membership log has %s KiB; at 7 MiB no more hosts can join"
                                     .formatted(logBytes >> 10),
@@ -48,7 +49,7 @@ final class MembershipFindings {
         if (InterimIdentity.isInUse(own)) {
             return Optional.of(
                     Finding.fail(
-                            "MembershipEnded",
+                            Reasons.MEMBERSHIP_ENDED,
                             own.identity().certificate().name().toString(),
                             "this host has only the interim key of an unfinished `weave join`",
                             "repeat `weave join` here"));
@@ -57,7 +58,7 @@ final class MembershipFindings {
                 .filter(self -> !self.isLive())
                 .map(self ->
                         Finding.fail(
-                                "MembershipEnded",
+                                Reasons.MEMBERSHIP_ENDED,
                                 self.name().toString(),
                                 why(own, self),
                                 self.status() == Member.Status.DISPLACED
@@ -87,13 +88,13 @@ final class MembershipFindings {
                                 : "see `weave members --all` on an administrator; ")
                         + JOIN_AGAIN;
         return isAdmitted
-                ? Finding.warn("MembershipRefused", subject, message, remedy)
-                : Finding.fail("MembershipRefused", subject, message, remedy);
+                ? Finding.warn(Reasons.MEMBERSHIP_REFUSED, subject, message, remedy)
+                : Finding.fail(Reasons.MEMBERSHIP_REFUSED, subject, message, remedy);
     }
 
     private static Finding foreign(MeshMembership.Neighbour neighbour) {
         return Finding.warn(
-                "PeerOfAnotherNetwork",
+                Reasons.PEER_OF_ANOTHER_NETWORK,
                 neighbour.name().toString(),
                 neighbour.nickName()
                         + " is a member of another network, and stays connected only by the"

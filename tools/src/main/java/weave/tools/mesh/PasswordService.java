@@ -19,6 +19,7 @@ import weave.gossip.mesh.MeshRouter;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.HostException;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
@@ -136,7 +137,7 @@ public final class PasswordService implements Service {
 
     private static Finding unusable(Path path, String why) {
         return Finding.fail(
-                "PasswordFileUnusable",
+                Reasons.PASSWORD_FILE_UNUSABLE,
                 path.toString(),
                 why + "; the previous passwords stay in use, and the daemon would not start again",
                 "repair the file");
@@ -144,7 +145,7 @@ public final class PasswordService implements Service {
 
     private static Finding exposed(Path path) {
         return Finding.warn(
-                "PasswordFileExposed",
+                Reasons.PASSWORD_FILE_EXPOSED,
                 path.toString(),
                 "every local user can read the passwords in " + path,
                 "chmod -R o= " + path);
@@ -155,7 +156,7 @@ public final class PasswordService implements Service {
                 mesh.membership().neighbours().stream().filter(peer -> !peer.isEncrypted()).count();
         String lacking = hasAny() ? "password" : "certificate";
         return Finding.warn(
-                "EncryptionTransition",
+                Reasons.ENCRYPTION_TRANSITION,
                 "encryption",
                 "peers without a %s are accepted; unencrypted connections: %d"
                         .formatted(lacking, unencrypted),

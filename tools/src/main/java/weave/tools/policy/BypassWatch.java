@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import weave.core.policy.PolicyTables;
 import weave.gossip.mesh.Cancellable;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.host.monitor.HostState;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
@@ -115,7 +116,7 @@ final class BypassWatch implements AutoCloseable {
 
     private static Finding finding(String container, EgressPaths.Result result) {
         return Finding.warn(
-                "EgressBypassesPolicy",
+                Reasons.EGRESS_BYPASSES_POLICY,
                 container,
                 "egress rules see only the overlay traffic of %s, but %s"
                         .formatted(container, String.join(", and ", result.bypasses())),

@@ -16,6 +16,7 @@ import weave.core.policy.Workload;
 import weave.kernel.endpoint.DomainStatus;
 import weave.kernel.endpoint.DomainStatus.Counts;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
 
@@ -139,7 +140,7 @@ public final class DomainWatch implements AutoCloseable {
         unsupported.ifPresent(why ->
                 all.add(
                         Finding.fail(
-                                "DomainNamesUnsupported",
+                                Reasons.DOMAIN_NAMES_UNSUPPORTED,
                                 "kernel",
                                 "rules with domainNames allow nothing on this host: " + why,
                                 "use Linux 5.17 or later with net.core.bpf_jit_enable=1, and"
@@ -168,7 +169,7 @@ public final class DomainWatch implements AutoCloseable {
             case INCOMPLETE ->
                     Optional.of(
                             Finding.warn(
-                                    "DnsAnswerIncomplete",
+                                    Reasons.DNS_ANSWER_INCOMPLETE,
                                     container,
                                     "some DNS answers to "
                                             + container
@@ -180,7 +181,7 @@ public final class DomainWatch implements AutoCloseable {
             case EVICTED ->
                     Optional.of(
                             Finding.warn(
-                                    "DomainAddressesEvicted",
+                                    Reasons.DOMAIN_ADDRESSES_EVICTED,
                                     container,
                                     container
                                             + " has resolved more addresses than its table holds,"
@@ -192,7 +193,7 @@ public final class DomainWatch implements AutoCloseable {
 
     private static Finding untrusted(String container, AddressPrefix server) {
         return Finding.warn(
-                "ResolverUntrusted",
+                Reasons.RESOLVER_UNTRUSTED,
                 container,
                 "%s queries the DNS server %s, whose answers do not count for domainNames"
                         .formatted(container, server),

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
 
@@ -168,7 +169,8 @@ public final class FileSource implements PolicySource {
             return findings;
         }
         String remedy = "correct the file; for all problems: weave policy check " + path;
-        Finding rejected = Finding.fail("PolicyFileRejected", path.toString(), rejection, remedy);
+        Finding rejected =
+                Finding.fail(Reasons.POLICY_FILE_REJECTED, path.toString(), rejection, remedy);
         return Stream.concat(Stream.of(rejected), findings.stream()).toList();
     }
 

@@ -14,6 +14,7 @@ import weave.core.policy.AddressPrefix;
 import weave.core.policy.Workload;
 import weave.kernel.link.Links;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
 import weave.tools.workload.WeaveNetPorts;
@@ -142,7 +143,7 @@ public final class InheritedPods implements PolicySource {
         }
         return List.of(
                 Finding.warn(
-                        "PodUnidentified",
+                        Reasons.POD_UNIDENTIFIED,
                         ports.getFirst(),
                         "pods that Weave Net attached match no single pod of this node by address,"
                                 + " and are blocked while any policy exists: "

@@ -9,6 +9,7 @@ import java.util.Optional;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.TieredPolicy;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.policy.PolicyProblem.Kind;
 
 /** The result of loading a file: the policies to enforce, and a finding for each bad one. */
@@ -60,14 +61,15 @@ final class LoadedPolicies implements PolicyFile.Listener {
     private Finding finding(Kind kind, String subject, String message) {
         String remedy = "correct the file; for all problems: weave policy check " + file;
         return switch (kind) {
-            case FAULTY -> Finding.fail("PolicyInvalid", subject, message, remedy);
+            case FAULTY -> Finding.fail(Reasons.POLICY_INVALID, subject, message, remedy);
             case NONCONFORMING ->
                     Finding.warn(
-                            "PolicyNonconforming",
+                            Reasons.POLICY_NONCONFORMING,
                             subject,
                             message + "; the policy is enforced as written",
                             remedy);
-            case IGNORED, DOUBTFUL -> Finding.warn("PolicyIneffective", subject, message, remedy);
+            case IGNORED, DOUBTFUL ->
+                    Finding.warn(Reasons.POLICY_INEFFECTIVE, subject, message, remedy);
         };
     }
 

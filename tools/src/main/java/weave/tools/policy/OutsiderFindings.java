@@ -12,6 +12,7 @@ import weave.core.policy.Remote;
 import weave.core.policy.Side;
 import weave.core.policy.Workload;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 
 /**
  * Finds the cluster's policies that allow a container outside the cluster only because {@link
@@ -66,7 +67,7 @@ final class OutsiderFindings {
     private static Finding finding(String policy, Side side, Workload outsider) {
         boolean isTiered = !side.isolatingPolicies().contains(policy);
         return Finding.warn(
-                "SelectorMatchesOutsider",
+                Reasons.SELECTOR_MATCHES_OUTSIDER,
                 policy,
                 "policy %s allows the container %s, which is not a pod of this cluster"
                         .formatted(policy, outsider.name()),

@@ -13,6 +13,7 @@ import weave.core.policy.Service.Backend;
 import weave.core.policy.Side;
 import weave.core.policy.TableLookup;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 
 /** Finds the services for which this host's egress policies do not do what they seem to say. */
 final class ServiceFindings {
@@ -100,7 +101,7 @@ final class ServiceFindings {
         }
         return Optional.of(
                 Finding.warn(
-                        "ServiceAddressOnNode",
+                        Reasons.SERVICE_ADDRESS_ON_NODE,
                         service.name(),
                         "%s may reach the backends of service %s but not %s, which this node serves"
                                 .formatted(clients.get(side), service.name(), service.address()),
@@ -119,7 +120,7 @@ final class ServiceFindings {
 
     private Finding unchecked(int side, Service service, Backend backend) {
         return Finding.warn(
-                "ServiceBackendUnchecked",
+                Reasons.SERVICE_BACKEND_UNCHECKED,
                 service.name(),
                 "%s can reach %s through service %s, although its policy allows only other backends"
                         .formatted(clients.get(side), backend.address(), service.name()),

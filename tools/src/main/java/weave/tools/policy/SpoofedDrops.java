@@ -9,6 +9,7 @@ import java.util.function.LongSupplier;
 import weave.core.policy.Remote;
 import weave.core.policy.Workload;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.Plural;
 
 /** Counts and describes the packets that source verification has dropped. Thread-safe. */
@@ -79,7 +80,7 @@ final class SpoofedDrops {
 
     private static Finding finding(String sender, String source) {
         return Finding.warn(
-                "SourceSpoofed",
+                Reasons.SOURCE_SPOOFED,
                 sender,
                 sender + " has sent packets with " + source + ", which are dropped",
                 "if it is a router or a VRRP member, add it to "

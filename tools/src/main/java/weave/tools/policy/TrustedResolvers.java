@@ -17,6 +17,7 @@ import weave.core.policy.Service.Backend;
 import weave.kernel.endpoint.Resolvers;
 import weave.kernel.endpoint.Sources;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 
 /**
  * The addresses that {@link ResolverSettings} stand for at one moment.
@@ -109,7 +110,7 @@ public record TrustedResolvers(
 
     private static Finding claimed(AddressPrefix address, Service service) {
         return Finding.fail(
-                "ResolverAddressClaimed",
+                Reasons.RESOLVER_ADDRESS_CLAIMED,
                 address.toString(),
                 "answers from %s allow nothing, because service %s claims its port 53"
                         .formatted(address, service.name()),

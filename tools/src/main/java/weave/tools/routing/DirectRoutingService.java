@@ -12,6 +12,7 @@ import weave.kernel.vxlan.DirectRouting;
 import weave.kernel.vxlan.VxlanDatapath;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.task.Scheduler;
 import weave.tools.workload.Workload;
@@ -70,7 +71,7 @@ public final class DirectRoutingService implements Service, WorkloadListener {
         if (routing.isEmpty()) {
             return List.of(
                     Finding.warn(
-                            "DirectRoutingUnavailable",
+                            Reasons.DIRECT_ROUTING_UNAVAILABLE,
                             "--direct-routing",
                             "direct routing needs the VXLAN datapath, which this host does not use",
                             "set --datapath=vxlan, or remove --direct-routing"));
@@ -88,7 +89,7 @@ public final class DirectRoutingService implements Service, WorkloadListener {
                         + (blocked.size() == 1 ? "" : " and " + (blocked.size() - 1) + " more");
         return List.of(
                 Finding.warn(
-                        "DirectRoutingBlocked",
+                        Reasons.DIRECT_ROUTING_BLOCKED,
                         "--direct-routing",
                         "traffic to "
                                 + peers

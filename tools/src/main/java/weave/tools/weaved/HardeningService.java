@@ -10,6 +10,7 @@ import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.FindingReport;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.docker.plugin.PluginSettings;
 import weave.tools.policy.PolicySettings;
 import weave.tools.policy.SourceRules;
@@ -101,7 +102,7 @@ final class HardeningService implements Service {
         if (config.isPasswordEmpty() && !isEncrypted) {
             open.add(
                     Finding.warn(
-                            "PasswordEmpty",
+                            Reasons.PASSWORD_EMPTY,
                             "--password",
                             "--password or WEAVE_PASSWORD is given but empty, so it protects"
                                     + " nothing",
@@ -112,7 +113,7 @@ final class HardeningService implements Service {
         } else if (config.minProtocolVersion() == 1 && secrets.hasPassword().getAsBoolean()) {
             open.add(
                     missingFlag(
-                            "ProtocolVersion1Allowed",
+                            Reasons.PROTOCOL_VERSION_1_ALLOWED,
                             "--min-protocol-version=2",
                             "protocol version 1 is accepted, which allows offline password"
                                     + " guessing and downgrades"));
@@ -124,7 +125,7 @@ final class HardeningService implements Service {
         if (!config.refusesContainerPeers()) {
             open.add(
                     missingFlag(
-                            "ContainerPeersAllowed",
+                            Reasons.CONTAINER_PEERS_ALLOWED,
                             "--refuse-container-peers",
                             isEncrypted
                                     ? "containers can reach this host's mesh and tunnel ports"
@@ -133,7 +134,7 @@ final class HardeningService implements Service {
         if (policy.isOn() && !policy.sources().isStrict()) {
             open.add(
                     missingFlag(
-                            "ForeignSourcesAllowed",
+                            Reasons.FOREIGN_SOURCES_ALLOWED,
                             SourceRules.STRICT_FLAG,
                             "containers can send from addresses without a known owner, such as"
                                     + " those that an ipBlock allows"));
@@ -143,7 +144,7 @@ final class HardeningService implements Service {
 
     private Finding noPassword() {
         return Finding.warn(
-                "NoPassword",
+                Reasons.NO_PASSWORD,
                 "--password-file",
                 "no password is set, so traffic is unencrypted and any host can join the mesh",
                 deployment.encryptionRemedy);
@@ -159,7 +160,7 @@ final class HardeningService implements Service {
             clients = "any local user";
         }
         return missingFlag(
-                "ControlApiOpen",
+                Reasons.CONTROL_API_OPEN,
                 "--http-read-only",
                 clients + " can control this daemon through " + tcp);
     }

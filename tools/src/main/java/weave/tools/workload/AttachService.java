@@ -12,6 +12,7 @@ import weave.linux.LinuxException;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.daemon.report.Report;
 import weave.tools.host.BridgeType;
 import weave.tools.host.BridgeWatch;
@@ -221,7 +222,7 @@ public final class AttachService implements Service {
         return firewall.forwardingTrouble()
                 .map(why ->
                         Finding.warn(
-                                "Ipv6ForwardingOff",
+                                Reasons.IPV6_FORWARDING_OFF,
                                 "sysctl",
                                 "containers cannot reach other IPv6 networks: " + why,
                                 "set accept_ra=2 on uplinks that learn routes from a router, then"
@@ -233,7 +234,7 @@ public final class AttachService implements Service {
         return firewall.trouble()
                 .map(why ->
                         Finding.warn(
-                                "FirewallRulesMissing",
+                                Reasons.FIREWALL_RULES_MISSING,
                                 "iptables",
                                 "cannot install the rules for containers' external traffic: " + why,
                                 remedy));
@@ -243,7 +244,7 @@ public final class AttachService implements Service {
         return exposures.refusals().entrySet().stream()
                 .map(one ->
                         Finding.fail(
-                                "ExposeWithheld",
+                                Reasons.EXPOSE_WITHHELD,
                                 one.getKey().addressText(),
                                 one.getKey() + " is not put back on the bridge: " + one.getValue(),
                                 "release it there, or weave hide "

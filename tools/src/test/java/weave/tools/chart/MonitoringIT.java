@@ -106,13 +106,13 @@ class MonitoringIT {
 
     @Test
     void shouldFindEveryReasonInTheManualWhenAQuerySelectsIt() throws IOException {
-        String manual = Files.readString(Path.of("../docs/operating/findings.md"));
+        String manual = Files.readString(Path.of("../docs/operating/troubleshooting.md"));
         Set<String> reasons =
                 REASONS.matcher(String.join("\n", queries()))
                         .results()
                         .flatMap(match -> Stream.of(match.group(1).split("\\|")))
                         .collect(toSet());
         assertFalse(reasons.isEmpty());
-        reasons.forEach(reason -> assertTrue(manual.contains("| `" + reason + "` |"), reason));
+        reasons.forEach(reason -> assertTrue(manual.contains("| `" + reason + "` ("), reason));
     }
 }

@@ -22,6 +22,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.lang.model.element.Modifier;
@@ -32,6 +34,9 @@ import javax.tools.ToolProvider;
 /** A source file of the product, which tells the strings that it passes to certain methods. */
 record JavaSource(Path file, String text) {
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
+
+    /** The files that declare constants, which many others refer to. */
+    private static final Map<JavaSource, CompilationUnitTree> OWNERS = new ConcurrentHashMap<>();
 
     /** The sources of all modules. */
     static final List<JavaSource> ALL = readAll();
@@ -75,7 +80,7 @@ record JavaSource(Path file, String text) {
      * methods, and fails on any other argument, so that no name is overlooked.
      */
     List<String> namesIn(Calls calls) {
-        Search search = new Search(this, calls);
+        Search search = new Search(this, parse(), calls);
         return search.calls(calls.callee())
                 .flatMap(call -> search.values(call.path(), call.arguments().getFirst()))
                 .toList();
@@ -102,10 +107,10 @@ record JavaSource(Path file, String text) {
         private final List<Call> calls = new ArrayList<>();
         private final List<TreePath> variables = new ArrayList<>();
 
-        Search(JavaSource source, Calls wanted) {
+        Search(JavaSource source, CompilationUnitTree tree, Calls wanted) {
             this.source = source;
             this.wanted = wanted;
-            scan(source.parse(), null);
+            scan(tree, null);
         }
 
         @Override
@@ -167,7 +172,8 @@ record JavaSource(Path file, String text) {
         private Stream<String> valuesOf(MemberSelectTree constant) {
             for (JavaSource owner : ALL) {
                 if (owner.className().equals(constant.getExpression().toString())) {
-                    Search other = new Search(owner, wanted);
+                    CompilationUnitTree tree = OWNERS.computeIfAbsent(owner, JavaSource::parse);
+                    Search other = new Search(owner, tree, wanted);
                     for (TreePath field : other.variables) {
                         if (field.getParentPath().getLeaf() instanceof ClassTree
                                 && isNamed(field, constant.getIdentifier())) {

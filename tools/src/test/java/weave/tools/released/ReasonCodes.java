@@ -24,9 +24,14 @@ final class ReasonCodes {
     private ReasonCodes() {}
 
     static List<String> all() {
+        return createdBy(CREATION.pattern());
+    }
+
+    /** The codes in the calls that match this regular expression. */
+    static List<String> createdBy(String callee) {
         JavaSource.Calls calls =
                 new JavaSource.Calls(
-                        Pattern.compile("(\\w+\\.)*(" + CREATION + ")").asMatchPredicate(),
+                        Pattern.compile("(\\w+\\.)*(" + callee + ")").asMatchPredicate(),
                         Pattern.compile(COPY).asMatchPredicate());
         List<String> codes = new ArrayList<>();
         for (JavaSource source : JavaSource.ALL) {

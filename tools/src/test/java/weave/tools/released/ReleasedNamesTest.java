@@ -1,6 +1,5 @@
 package weave.tools.released;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -154,17 +153,6 @@ class ReleasedNamesTest {
     @Test
     void shouldKeepReasonCodesWhenCodeChanges() throws IOException {
         ReleasedNames.of("reasons").assertSameAs(ReasonCodes.all());
-    }
-
-    @Test
-    void shouldListAReasonCodeInTheManualWhenItIsRecorded() throws IOException {
-        String manual = Files.readString(Path.of("../docs/operating/findings.md"));
-        String section = manual.split("\n## Reason codes\n")[1].split("\n## ")[0];
-        List<String> missing =
-                ReleasedNames.of("reasons").read().stream()
-                        .filter(code -> !section.contains("`" + code + "`"))
-                        .toList();
-        assertEquals(List.of(), missing, "add them to 'Reason codes' in findings.md");
     }
 
     @Test

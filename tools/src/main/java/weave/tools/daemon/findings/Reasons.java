@@ -1,22 +1,403 @@
 package weave.tools.daemon.findings;
 
 /**
- * The reason codes that one component reports and another selects. Services define further codes;
- * docs/operating/findings.md lists all of them.
+ * The reason codes of findings, except those of the address allocator in {@code IpamReasons}.
+ *
+ * <p>The tables in docs/operating/troubleshooting.md are generated from this file. A line comment
+ * starts a table, with its heading and an optional introduction. A constant's Javadoc is its row:
+ * the severity, then the meaning, and what to do or which page to read.
  */
 public final class Reasons {
-    public static final String NOT_READY = "NotReady";
-    public static final String SERVICE_TROUBLE = "ServiceTrouble";
-    public static final String UPLINK_LOSS = "UplinkLoss";
-    public static final String DUPLICATE_PEER_NAME = "DuplicatePeerName";
-    public static final String HOST_REVOKED = "HostRevoked";
+    // Hosts and connections
+
+    /**
+     * Warn: a host is down or cut off. Start weaved there or, if it is gone for good, run {@code
+     * weave rmpeer}.
+     */
     public static final String HOST_UNREACHABLE = "HostUnreachable";
+
+    /**
+     * Warn: a revoked host still owns addresses, or was a direct peer. Run {@code weave rmpeer} or
+     * {@code weave forget}.
+     */
+    public static final String HOST_REVOKED = "HostRevoked";
+
+    /**
+     * Warn: a peer's name does not resolve, or its password differs. Correct it, or run {@code
+     * weave forget}.
+     */
     public static final String PEER_NOT_CONNECTED = "PeerNotConnected";
+
+    /** Warn: a target does not accept TCP connections. Start weaved there, or open TCP 6783. */
     public static final String CONNECTION_FAILED = "ConnectionFailed";
-    public static final String CONNECTION_LOSSY = "ConnectionLossy";
+
+    /**
+     * Warn: UDP has not arrived for 5 s, so frames are relayed or use TCP. Open UDP 6783 and 6784.
+     */
     public static final String UDP_BLOCKED = "UdpBlocked";
+
+    /**
+     * Warn: fastdp heartbeats do not arrive, so traffic uses sleeve. Open UDP 6784 or, with
+     * encryption, ESP.
+     */
     public static final String FAST_DATAPATH_BLOCKED = "FastDatapathBlocked";
+
+    /**
+     * Warn: fastdp packets do not fit, so traffic uses sleeve. Lower {@code --mtu} on every host
+     * or, if that would disable IPv6, raise the path MTU.
+     */
     public static final String PATH_MTU_TOO_SMALL = "PathMtuTooSmall";
+
+    /** Warn: replaces the three above during {@code UplinkLoss}. Fix the uplink first. */
+    public static final String CONNECTION_LOSSY = "ConnectionLossy";
+
+    /**
+     * Warn: full-size packets are lost. Set the same {@code --mtu} on every host, and reattach the
+     * containers.
+     */
+    public static final String MTU_MISMATCH = "MtuMismatch";
+
+    /**
+     * Warn: the network drops container addresses, so traffic uses VXLAN. See
+     * docs/operating/datapaths.md.
+     */
+    public static final String DIRECT_ROUTING_BLOCKED = "DirectRoutingBlocked";
+
+    /** Warn: {@code --direct-routing} needs {@code --datapath=vxlan}. */
+    public static final String DIRECT_ROUTING_UNAVAILABLE = "DirectRoutingUnavailable";
+
+    /**
+     * Warn: the datapath, a path or an uplink prevents {@code --big-tcp=on}. See
+     * docs/operating/datapaths.md.
+     */
+    public static final String BIG_TCP_UNAVAILABLE = "BigTcpUnavailable";
+
+    /**
+     * Warn: a peer source fails or is empty; its last good list stays in use. See
+     * docs/operating/connecting.md.
+     */
+    public static final String PEER_SOURCE_FAILING = "PeerSourceFailing";
+
+    /**
+     * Warn: {@code --ranges-command} fails, so external routes may be stale. See
+     * docs/operating/containers.md.
+     */
+    public static final String RANGES_COMMAND_FAILING = "RangesCommandFailing";
+
+    // This host
+
+    /** Warn: start-up is not complete. */
+    public static final String NOT_READY = "NotReady";
+
+    /** Warn: a service did not start or is degraded; the message says why. */
+    public static final String SERVICE_TROUBLE = "ServiceTrouble";
+
+    /** Fail: network policy did not start, so no container is attached. Read the log. */
+    public static final String REQUIRED_SERVICE_DOWN = "RequiredServiceDown";
+
+    /**
+     * Fail: the disk is full or read-only, so allocations are refused. See docs/operating/state.md.
+     */
+    public static final String STATE_NOT_WRITABLE = "StateNotWritable";
+
+    /**
+     * Warn or fail: two hosts share a peer name; the later one fails, and lists no findings about
+     * peers. See docs/operating/weaved.md.
+     */
+    public static final String DUPLICATE_PEER_NAME = "DuplicatePeerName";
+
+    /** Fail: a forced AF_XDP mode loses traffic. See docs/operating/bare-metal.md. */
+    public static final String UPLINK_LOSS = "UplinkLoss";
+
+    /**
+     * Warn or fail: the connection table is filling up; a failure once connections are dropped. See
+     * docs/operating/policy.md.
+     */
+    public static final String CONNECTION_TABLE_FULL = "ConnectionTableFull";
+
+    /** Warn: the daemon cannot install its rules. Repair iptables or nft. */
+    public static final String FIREWALL_RULES_MISSING = "FirewallRulesMissing";
+
+    /**
+     * Warn or fail: firewalld or ufw blocks containers' traffic or DNS; a warning in the daemon's
+     * own zone. See docs/operating/connecting.md.
+     */
+    public static final String FIREWALL_BLOCKS_CONTAINERS = "FirewallBlocksContainers";
+
+    /** Warn: firewalld or ufw blocks a mesh port on every uplink. Open it. */
+    public static final String FIREWALL_BLOCKS_MESH = "FirewallBlocksMesh";
+
+    /** Warn: {@code --configure-firewall} cannot change firewalld or ufw; the message says why. */
+    public static final String FIREWALL_NOT_CONFIGURED = "FirewallNotConfigured";
+
+    /** Warn: containers cannot reach other IPv6 networks. See docs/operating/addresses.md. */
+    public static final String IPV6_FORWARDING_OFF = "Ipv6ForwardingOff";
+
+    /** Warn: the rules for Podman's published ports cannot be updated. Repair iptables. */
+    public static final String PUBLISHED_PORTS_FAILING = "PublishedPortsFailing";
+
+    /**
+     * Warn: Docker's network {@code weave} has other address families than the daemon. See
+     * docs/operating/docker.md.
+     */
+    public static final String DOCKER_NETWORK_FAMILIES = "DockerNetworkFamilies";
+
+    /**
+     * Warn: remote names do not resolve on an {@code --internal} Docker network. Install {@code
+     * iptables} and {@code nsenter}.
+     */
+    public static final String INTERNAL_DNS_UNAVAILABLE = "InternalDnsUnavailable";
+
+    // Security warnings
+    // These insecure settings are listed last, in the area `hardening`. Add the flag to
+    // `/etc/weave/weaved.conf`, or to `EXTRA_ARGS` in Kubernetes and Docker's managed plugin, and
+    // restart the daemon. See docs/security.md.
+
+    /**
+     * Warn: traffic is unencrypted, and any host can join. Use {@code weave invite} or {@code
+     * --password-file}.
+     */
+    public static final String NO_PASSWORD = "NoPassword";
+
+    /**
+     * Warn: {@code --password} or {@code WEAVE_PASSWORD} is empty, as after a failed substitution.
+     * Set or remove it.
+     */
+    public static final String PASSWORD_EMPTY = "PasswordEmpty";
+
+    /**
+     * Warn: protocol version 1 allows offline password guessing and downgrades. Add {@code
+     * --min-protocol-version=2}.
+     */
+    public static final String PROTOCOL_VERSION_1_ALLOWED = "ProtocolVersion1Allowed";
+
+    /**
+     * Warn: any client that reaches {@code --http-addr} controls the daemon. Add {@code
+     * --http-read-only}.
+     */
+    public static final String CONTROL_API_OPEN = "ControlApiOpen";
+
+    /**
+     * Warn: containers can reach the mesh ports, and join an unencrypted mesh. Add {@code
+     * --refuse-container-peers}.
+     */
+    public static final String CONTAINER_PEERS_ALLOWED = "ContainerPeersAllowed";
+
+    /**
+     * Warn: containers can send from addresses without an owner, which an {@code ipBlock} may
+     * allow. Exempt routers, then add {@code --strict-sources}.
+     */
+    public static final String FOREIGN_SOURCES_ALLOWED = "ForeignSourcesAllowed";
+
+    // Membership and encryption
+    // See docs/operating/members.md and docs/security.md.
+
+    /**
+     * Fail: this host is revoked, its certificate void, its peer name taken, or {@code weave join}
+     * unfinished.
+     */
+    public static final String MEMBERSHIP_ENDED = "MembershipEnded";
+
+    /** Warn or fail: a member refuses this host; a failure if no other admits it. */
+    public static final String MEMBERSHIP_REFUSED = "MembershipRefused";
+
+    /** Warn: a neighbour is a member of another network. Join all hosts to one. */
+    public static final String PEER_OF_ANOTHER_NETWORK = "PeerOfAnotherNetwork";
+
+    /** Fail: the key file is missing, damaged or replaced. Restore it before the next restart. */
+    public static final String IDENTITY_FILE_UNUSABLE = "IdentityFileUnusable";
+
+    /** Warn: other users have access to the key file. Run {@code chmod 600}. */
+    public static final String IDENTITY_FILE_EXPOSED = "IdentityFileExposed";
+
+    /** Fail: a restart would lose membership changes. Make the disk writable. */
+    public static final String MEMBERSHIP_LOG_UNWRITABLE = "MembershipLogUnwritable";
+
+    /** Warn: at 7 MiB no more hosts can join. Found a new network. */
+    public static final String MEMBERSHIP_LOG_FULL = "MembershipLogFull";
+
+    /**
+     * Fail: the file is missing, empty, unreadable or world-writable; the previous passwords stay
+     * in use. Repair it before the next restart.
+     */
+    public static final String PASSWORD_FILE_UNUSABLE = "PasswordFileUnusable";
+
+    /** Warn: every local user can read the file. Run {@code chmod o=}. */
+    public static final String PASSWORD_FILE_EXPOSED = "PasswordFileExposed";
+
+    /**
+     * Warn: {@code --encryption-transition} admits unencrypted peers. Remove it once all are
+     * encrypted.
+     */
+    public static final String ENCRYPTION_TRANSITION = "EncryptionTransition";
+
+    /** Fail: encrypted connections use sleeve. Repair iptables or nft. */
+    public static final String ESP_RULES_MISSING = "EspRulesMissing";
+
+    /**
+     * Fail: {@code --refuse-container-peers} cannot install its rules, so no new peer connects.
+     * Repair iptables or nft.
+     */
+    public static final String PEER_RULES_MISSING = "PeerRulesMissing";
+
+    /**
+     * Warn: the Docker proxy refuses TCP clients until it knows dockerd's TLS settings. See
+     * docs/operating/docker.md.
+     */
+    public static final String PROXY_TLS_UNKNOWN = "ProxyTlsUnknown";
+
+    /** Warn: any TCP client of the proxy has root on the host. Add {@code --tlsverify}. */
+    public static final String PROXY_UNAUTHENTICATED = "ProxyUnauthenticated";
+
+    // Network policy
+    // Each reason lists up to ten policies. Findings about traffic last ten minutes. See
+    // docs/operating/policy.md.
+
+    /** Fail: the file is missing, blank or unreadable; the previous policies remain enforced. */
+    public static final String POLICY_FILE_REJECTED = "PolicyFileRejected";
+
+    /** Fail: a policy is ambiguous, and fails closed. */
+    public static final String POLICY_INVALID = "PolicyInvalid";
+
+    /** Warn: Kubernetes would reject a policy; it is enforced as written. */
+    public static final String POLICY_NONCONFORMING = "PolicyNonconforming";
+
+    /** Warn: a valid part of a policy is ignored. */
+    public static final String POLICY_INEFFECTIVE = "PolicyIneffective";
+
+    /** Fail: the cluster's {@code ClusterNetworkPolicy} objects cannot be read. */
+    public static final String CLUSTER_POLICIES_UNREADABLE = "ClusterPoliciesUnreadable";
+
+    /** Warn: a container sent from an address that is not its own. */
+    public static final String SOURCE_SPOOFED = "SourceSpoofed";
+
+    /** Warn: a pod that Weave Net attached is unidentified and blocked. Recreate it. */
+    public static final String POD_UNIDENTIFIED = "PodUnidentified";
+
+    /** Warn: a cluster policy's selector allows a container outside the cluster. */
+    public static final String SELECTOR_MATCHES_OUTSIDER = "SelectorMatchesOutsider";
+
+    /** Warn: a service's forbidden backend outside the pod network is reachable. */
+    public static final String SERVICE_BACKEND_UNCHECKED = "ServiceBackendUnchecked";
+
+    /** Warn: a policy allows a service's backends, but this node serves the ClusterIP itself. */
+    public static final String SERVICE_ADDRESS_ON_NODE = "ServiceAddressOnNode";
+
+    /**
+     * Warn: egress rules select a container whose default route or resolver is outside the overlay.
+     */
+    public static final String EGRESS_BYPASSES_POLICY = "EgressBypassesPolicy";
+
+    /** Fail: domain rules allow nothing on this kernel. */
+    public static final String DOMAIN_NAMES_UNSUPPORTED = "DomainNamesUnsupported";
+
+    /** Warn: a container with domain rules queried an untrusted DNS server. */
+    public static final String RESOLVER_UNTRUSTED = "ResolverUntrusted";
+
+    /** Fail: a service claims port 53 of a resolver, which is therefore not trusted. */
+    public static final String RESOLVER_ADDRESS_CLAIMED = "ResolverAddressClaimed";
+
+    /** Warn: not all addresses of a DNS answer could be allowed. */
+    public static final String DNS_ANSWER_INCOMPLETE = "DnsAnswerIncomplete";
+
+    /** Warn: a container's table of resolved addresses overflowed. */
+    public static final String DOMAIN_ADDRESSES_EVICTED = "DomainAddressesEvicted";
+
+    // Addresses
+    // See docs/operating/addresses.md.
+
+    /**
+     * Fail: a saved bridge address is in use elsewhere. Release it there, or run {@code weave
+     * hide}.
+     */
+    public static final String EXPOSE_WITHHELD = "ExposeWithheld";
+
+    /** Warn: a neighbour has an {@code --ipv6-prefix} that this host lacks. */
+    public static final String IPV6_PREFIX_MISMATCH = "Ipv6PrefixMismatch";
+
+    /**
+     * Warn or fail: the MTU is below 1280, the kernel lacks IPv6, or the range does not fit the
+     * prefix; a failure with {@code --ipv6-only}.
+     */
+    public static final String IPV6_UNAVAILABLE = "Ipv6Unavailable";
+
+    // CNI
+    // These do not affect readiness. See docs/operating/cni.md.
+
+    /**
+     * Warn or fail: the plugin folder is read-only, full or {@code noexec}; a warning if an older
+     * plugin exists. After a remount, restart the daemon's pod.
+     */
+    public static final String CNI_PLUGIN_NOT_INSTALLED = "CniPluginNotInstalled";
+
+    /**
+     * Warn or fail: the configuration's folder is read-only or full; a warning if an older file
+     * exists.
+     */
+    public static final String CNI_CONFIGURATION_NOT_WRITTEN = "CniConfigurationNotWritten";
+
+    /** Fail: {@code 10-weave.conflist} was removed. Restart the daemon. */
+    public static final String CNI_CONFIGURATION_MISSING = "CniConfigurationMissing";
+
+    /**
+     * Fail: {@code 10-weave.conflist} is unreadable, malformed or lacks {@code weave-net}. Correct
+     * it, or delete it and restart the daemon.
+     */
+    public static final String CNI_CONFIGURATION_INVALID = "CniConfigurationInvalid";
+
+    /**
+     * Warn: another configuration, other than Multus, sorts first. Move it away, and recreate the
+     * containers.
+     */
+    public static final String CNI_CONFIGURATION_SHADOWED = "CniConfigurationShadowed";
+
+    /** Warn: a chained or IPAM plugin is not in {@code --cni-bin-dir}. Install it. */
+    public static final String CNI_PLUGIN_MISSING = "CniPluginMissing";
+
+    /**
+     * Warn: {@code hostPort} has no effect. Install and chain {@code portmap}, and recreate those
+     * containers.
+     */
+    public static final String HOST_PORTS_UNAVAILABLE = "HostPortsUnavailable";
+
+    // Kubernetes
+    // The daemon checks the first three every 5 minutes. See
+    // docs/operating/kubernetes-reference.md.
+
+    /** Warn: the cluster has network policies, but {@code --expect-npc} is not set. */
+    public static final String POLICIES_NOT_ENFORCED = "PoliciesNotEnforced";
+
+    /**
+     * Warn: kubeadm's pod CIDR differs, which disturbs service traffic. Set {@code IPALLOC_RANGE}
+     * or {@code IPV6_PREFIX} before creating pods.
+     */
+    public static final String POD_RANGE_DIFFERS = "PodRangeDiffers";
+
+    /**
+     * Warn: the pod range overlaps the service range or, without kubeadm, one of 51 sampled
+     * services. Set {@code IPALLOC_RANGE} before creating pods.
+     */
+    public static final String SERVICE_RANGE_OVERLAPS = "ServiceRangeOverlaps";
+
+    /** Warn: any pod can take any address. Add {@code --address-annotations=range}. */
+    public static final String ADDRESS_ANNOTATIONS_UNLIMITED = "AddressAnnotationsUnlimited";
+
+    /** Warn: all safeguards apply until the ConfigMap {@code weave-net} can be read. */
+    public static final String SAFEGUARDS_PROVISIONAL = "SafeguardsProvisional";
+
+    // Only on the live page
+
+    /** Fail: gossip reaches a host, but frames do not. Run {@code weave trace}. */
+    public static final String NO_DATA_PATH = "NoDataPath";
+
+    /** Warn: two hosts that share an address family have no connection, so traffic is relayed. */
+    public static final String LINK_MISSING = "LinkMissing";
+
+    /** Warn: TCP passes between two hosts, but UDP does not. */
+    public static final String LINK_PENDING = "LinkPending";
+
+    /** Warn: only one of two hosts advertises their connection. */
+    public static final String LINK_ONE_SIDED = "LinkOneSided";
 
     private Reasons() {}
 }

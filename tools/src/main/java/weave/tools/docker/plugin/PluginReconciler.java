@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import weave.gossip.ipam.Cidr;
 import weave.linux.LinuxException;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.docker.DockerClient;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
@@ -178,7 +179,7 @@ final class PluginReconciler implements ContainerRuntime.Listener, AutoCloseable
         }
         return Optional.of(
                 Finding.warn(
-                        "DockerNetworkFamilies",
+                        Reasons.DOCKER_NETWORK_FAMILIES,
                         network.name(),
                         "Docker's network %s is %s, but weaved is configured as %s"
                                 .formatted(

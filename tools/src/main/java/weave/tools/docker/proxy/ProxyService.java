@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.daemon.report.Report;
 import weave.tools.support.HostException;
 import weave.tools.support.http.HttpAddress;
@@ -100,7 +101,7 @@ public final class ProxyService implements Service {
                 .ifPresent(reason ->
                         all.add(
                                 Finding.warn(
-                                        "ProxyTlsUnknown",
+                                        Reasons.PROXY_TLS_UNKNOWN,
                                         "tcp://" + tcp.getFirst(),
                                         "TCP clients are refused until Docker's TLS settings are"
                                                 + " known: "
@@ -119,7 +120,7 @@ public final class ProxyService implements Service {
                 .filter(one -> isOpen && !one.address().getAddress().isLoopbackAddress())
                 .map(one ->
                         Finding.warn(
-                                "ProxyUnauthenticated",
+                                Reasons.PROXY_UNAUTHENTICATED,
                                 "tcp://" + one,
                                 "any client that reaches tcp://" + one + " has root on this host",
                                 "use --tlsverify"))

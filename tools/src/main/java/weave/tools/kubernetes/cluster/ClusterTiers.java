@@ -8,6 +8,7 @@ import java.util.Optional;
 import weave.core.policy.TieredPolicy;
 import weave.gossip.store.StateStore;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.CustomResource;
 import weave.tools.kubernetes.api.ObjectCache;
@@ -189,7 +190,7 @@ final class ClusterTiers implements AutoCloseable {
 
     private static Finding finding(String cause, String remedy) {
         return Finding.fail(
-                "ClusterPoliciesUnreadable",
+                Reasons.CLUSTER_POLICIES_UNREADABLE,
                 TierApi.PLURAL,
                 "cannot read ClusterNetworkPolicies: " + cause,
                 remedy);

@@ -114,7 +114,7 @@ public final class FindingEventPublisher {
         return switch (finding.reason()) {
             case "RingConflict", "DuplicateAddress" -> true;
             // The clone itself fails, and its node needs an event of its own.
-            case "DuplicatePeerName" -> !finding.fails();
+            case Reasons.DUPLICATE_PEER_NAME -> !finding.fails();
             default -> isOfPeer(finding) || finding.advises();
         };
     }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.Ipv6Mapping;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.ApiException;
 import weave.tools.kubernetes.api.JsonFields;
@@ -27,7 +28,6 @@ public final class ClusterConfigCheck {
     /** Their addresses are spread over the service range, which may enclose the pod range. */
     private static final String SOME_SERVICES = "/api/v1/services?limit=50";
 
-    private static final String OVERLAP = "ServiceRangeOverlaps";
     private static final JsonMapper JSON = new JsonMapper();
 
     private final ApiClient api;
@@ -58,7 +58,7 @@ public final class ClusterConfigCheck {
         if (policies > 0) {
             findings.add(
                     Finding.warn(
-                            "PoliciesNotEnforced",
+                            Reasons.POLICIES_NOT_ENFORCED,
                             "networkpolicies",
                             "network policies are not enforced; the cluster has " + policies,
                             "start weaved with --expect-npc"));
@@ -69,7 +69,8 @@ public final class ClusterConfigCheck {
                 .findFirst()
                 .flatMap(this::compareIpv6)
                 .ifPresent(findings::add);
-        if (findings.stream().noneMatch(finding -> finding.reason().equals(OVERLAP))) {
+        if (findings.stream()
+                .noneMatch(finding -> finding.reason().equals(Reasons.SERVICE_RANGE_OVERLAPS))) {
             serviceInRange().ifPresent(one -> findings.add(overlap(range, "such as " + one)));
         }
         return findings;
@@ -118,7 +119,7 @@ public final class ClusterConfigCheck {
 
     private Finding overlap(Cidr subject, String services) {
         return Finding.warn(
-                OVERLAP,
+                Reasons.SERVICE_RANGE_OVERLAPS,
                 subject.toString(),
                 "the pod range " + range + " overlaps the addresses of services, " + services,
                 "set IPALLOC_RANGE to another range before creating pods");
@@ -129,7 +130,7 @@ public final class ClusterConfigCheck {
         if (!pods.isEmpty() && pods.stream().noneMatch(this::isRangeIn)) {
             findings.add(
                     Finding.warn(
-                            "PodRangeDiffers",
+                            Reasons.POD_RANGE_DIFFERS,
                             range.toString(),
                             "pod addresses are allocated from "
                                     + range
@@ -158,7 +159,7 @@ public final class ClusterConfigCheck {
                         .orElse("pods get no IPv6 address");
         return Optional.of(
                 Finding.warn(
-                        "PodRangeDiffers",
+                        Reasons.POD_RANGE_DIFFERS,
                         pods.toString(),
                         actual + ", but kubeadm's podSubnet is " + pods,
                         Ipv6Mapping.objection(pods, range)

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import weave.kernel.link.Links;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.setup.ClusterSafeguardsCache.Entry;
 import weave.tools.support.task.Scheduler;
@@ -146,7 +147,7 @@ public final class ClusterSafeguards {
 
     private Finding provisional() {
         return Finding.warn(
-                "SafeguardsProvisional",
+                Reasons.SAFEGUARDS_PROVISIONAL,
                 "kube-system/weave-net",
                 "all safeguards of a new installation apply until the ConfigMap weave-net can be"
                         + " read: "

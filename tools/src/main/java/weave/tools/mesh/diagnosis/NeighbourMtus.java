@@ -16,6 +16,7 @@ import weave.core.peer.PeerName;
 import weave.gossip.topology.Peers;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.FindingReport;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.ForwardingOverlay;
 
 /**
@@ -82,7 +83,7 @@ public final class NeighbourMtus {
             if (seen.add(mtu)) {
                 Finding finding =
                         Finding.warn(
-                                "MtuMismatch",
+                                Reasons.MTU_MISMATCH,
                                 peer.toString(),
                                 "%s(%s) has the MTU %d, and this host has %d"
                                         .formatted(peer, nickname, mtu, own),

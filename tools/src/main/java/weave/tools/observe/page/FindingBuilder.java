@@ -183,7 +183,7 @@ final class FindingBuilder {
             add(
                     "cut",
                     Finding.fail(
-                            "NoDataPath",
+                            Reasons.NO_DATA_PATH,
                             "frames",
                             "have no path from this host to " + history.names(cut),
                             "weave trace lists the missing connections"),
@@ -228,7 +228,7 @@ final class FindingBuilder {
         String rest = history.names(others);
         if (!group.isPair()) {
             return Finding.warn(
-                    "LinkMissing",
+                    Reasons.LINK_MISSING,
                     "connections",
                     "between " + host + " and " + rest + " carry no frames",
                     OPEN_PORTS);
@@ -238,19 +238,19 @@ final class FindingBuilder {
         boolean back = history.links().reported(other).get(group.host());
         if (there && back) {
             return Finding.warn(
-                    "LinkPending",
+                    Reasons.LINK_PENDING,
                     "connection",
                     "between " + host + " and " + rest + " is pending: TCP passes, UDP does not",
                     "allow UDP on the mesh ports between the hosts in both directions");
         }
         return there == back
                 ? Finding.warn(
-                        "LinkMissing",
+                        Reasons.LINK_MISSING,
                         "connection",
                         "between " + host + " and " + rest + " is missing",
                         OPEN_PORTS)
                 : Finding.warn(
-                        "LinkOneSided",
+                        Reasons.LINK_ONE_SIDED,
                         "connection",
                         "between "
                                 + host
