@@ -2,7 +2,7 @@
 # Part of tools/check: the stages of the gate. Background jobs use the CPU time that a stage leaves idle.
 
 # Tests of the sources, the documents and released names: they take seconds.
-QUICK_TESTS=TidyTest,FeatureMapTest,DocsTest,MetricsDocumentTest,ReleasedNamesTest
+QUICK_TESTS=TidyTest,FeatureMapTest,DocsTest,MetricsDocumentTest,FlagsDocumentTest,FindingsDocumentTest,ReleasedNamesTest
 # After the first build, Maven leaves the classes as they are.
 COMPILED=(-Dspotless.check.skip=true -Denforcer.skip=true -Dmaven.compiler.useIncrementalCompilation=false)
 

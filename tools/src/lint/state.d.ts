@@ -1,5 +1,5 @@
 // The state that the daemon sends on /page/events. Keep in sync with PageJson.java and
-// docs/operating/page.md. The daemon omits fields that have their default value (false, 0, empty),
+// docs/operating/flows.md. The daemon omits fields that have their default value (false, 0, empty),
 // so these are optional. Times are milliseconds since the epoch.
 
 declare namespace Wire {

@@ -134,7 +134,7 @@ spec:
         image: localhost/weaved:0.2.0
         command: [/usr/lib/weaved/libexec/kubernetes]
         env:
-        # Settings, such as {name: IPALLOC_RANGE, value: 10.32.0.0/12}: see docs/operating/kubernetes.md.
+        # Settings, such as {name: IPALLOC_RANGE, value: 10.32.0.0/12}: see docs/operating/kubernetes-reference.md.
         - {name: EXPECT_NPC, value: "1"}
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
@@ -144,7 +144,7 @@ spec:
         - name: WEAVE_PASSWORD
           valueFrom: {secretKeyRef: {name: weave-passwd, key: weave-passwd, optional: true}}
         securityContext:
-          # For a list of capabilities instead, see "Privileges" in docs/operating/helm.md.
+          # For a list of capabilities instead, see "Privileges" in docs/operating/kubernetes-reference.md.
           privileged: true
         # The probes check only this pod: a node's network must survive the API server and other nodes.
         startupProbe:

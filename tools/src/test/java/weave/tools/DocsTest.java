@@ -1,5 +1,7 @@
 package weave.tools;
 
+import java.util.StringTokenizer;
+import java.nio.charset.StandardCharsets;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,11 +19,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The project's pages: their links lead somewhere, and the index has them all. */
+/** The project's pages: links to them resolve, the index has them all, and they stay short. */
 class DocsTest {
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
     private static final Pattern ADDRESS = Pattern.compile("[a-z]+:.*");
     private static final Pattern LINKED_TEXT = Pattern.compile("\\[([^]]*)]\\([^)]*\\)");
+
+    private static final Pattern PAGE_NAME = Pattern.compile("\\b(docs/|operating/)[a-z0-9/-]+\\.md");
+    private static final int OPERATING_PAGES_MAX = 24;
+    private static final int WORDS_MAX = 60_000;
+    private static final Set<String> FOR_DEVELOPERS = Set.of("protocol", "decisions", "development");
 
     private static final Path TOP = TidyTest.top();
     private static final Path INDEX = TOP.resolve("docs/README.md");
@@ -67,6 +74,42 @@ class DocsTest {
             missing.remove(INDEX.resolveSibling(link).normalize());
         }
         assertEquals(Set.of(), missing);
+    }
+
+    @Test
+    void shouldNameAnExistingPageWhenAMessageOrCommentNamesOne() throws IOException {
+        Set<String> broken = new TreeSet<>();
+        List<Path> sources;
+        try (Stream<Path> files = Files.walk(TOP)) {
+            sources =
+                    files.filter(file -> TOP.relativize(file).toString().matches("[^/]+/src/.*"))
+                            .filter(Files::isRegularFile)
+                            .toList();
+        }
+        for (Path source : sources) {
+            PAGE_NAME
+                    .matcher(Files.readString(source, StandardCharsets.ISO_8859_1))
+                    .results()
+                    .map(name -> name.group().replaceFirst("^docs/", ""))
+                    .filter(name -> !Files.exists(INDEX.resolveSibling(name)))
+                    .forEach(name -> broken.add(TOP.relativize(source) + ": " + name));
+        }
+        assertEquals(Set.of(), broken);
+    }
+
+    @Test
+    void shouldKeepTheManualShortWhenFeaturesAreAdded() throws IOException {
+        int operating = 0;
+        long words = 0;
+        for (Path page : pages) {
+            String folder = page.getParent().getFileName().toString();
+            if (page.startsWith(INDEX.getParent()) && !FOR_DEVELOPERS.contains(folder)) {
+                operating += folder.equals("operating") ? 1 : 0;
+                words += new StringTokenizer(Files.readString(page)).countTokens();
+            }
+        }
+        assertTrue(operating <= OPERATING_PAGES_MAX, operating + " operating pages: merge some");
+        assertTrue(words <= WORDS_MAX, words + " words: cut what another page already says");
     }
 
     /** Those within the project. */

@@ -53,9 +53,9 @@ final class SettingRules {
         } else if (connection.overlay().equals("tcp")) {
             remedy = text("allow UDP %d-%d between the hosts", daemon.port(), daemon.port() + 1);
         } else if (!connection.usesUserSpace()) {
-            remedy = "see docs/operating/direct-routing.md";
+            remedy = "see docs/operating/datapaths.md";
         } else if (!reason.matches(".*(not established|heartbeat|on hold|were lost).*")) {
-            remedy = "see docs/operating/fast-datapath.md";
+            remedy = "see docs/operating/datapaths.md";
         } else if (connection.encrypted()) {
             remedy = "allow ESP (IP protocol 50) between the hosts";
         } else {
@@ -79,7 +79,7 @@ final class SettingRules {
                             + (lacksEsp
                                     ? "a kernel lacks ESP, or the path has NAT"
                                     : "one host has no kernel datapath"),
-                    "see docs/operating/" + (lacksEsp ? "encryption.md" : "fast-datapath.md"));
+                    lacksEsp ? "see docs/security.md" : "see docs/operating/datapaths.md");
         }
     }
 

@@ -1,10 +1,10 @@
-# The manual's page operating/helm.md describes these values. The defaults produce ../weave.yaml.
+# The manual's page operating/kubernetes-reference.md describes these values. The defaults produce ../weave.yaml.
 
 # With a tag or a digest.
 image: localhost/weaved:0.2.0
 imagePullSecrets: []
 
-# The daemon's settings: the variables in the manual's page operating/kubernetes.md.
+# The daemon's settings: the variables in the manual's page operating/kubernetes-reference.md.
 # Set IPALLOC_RANGE before the first installation if the pod CIDR is not 10.32.0.0/12.
 # Set IPV6_PREFIX to the IPv6 pod CIDR if the cluster has one and was not made by kubeadm.
 env:

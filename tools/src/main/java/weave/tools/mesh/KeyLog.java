@@ -39,7 +39,7 @@ public final class KeyLog implements SessionListener, Service {
 
     private static final String TITLE =
             "# Session keys of weaved's connections, for Wireshark: see"
-                    + " docs/operating/wireshark.md.\n"
+                    + " docs/operating/troubleshooting.md.\n"
                     + "# Anyone who has them can decrypt the traffic between these hosts.\n";
 
     /** While a disk hangs; with a line for each of 200 neighbours there is room for more. */

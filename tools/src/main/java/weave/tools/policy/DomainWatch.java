@@ -177,7 +177,7 @@ public final class DomainWatch implements AutoCloseable {
                                             + " addresses are allowed",
                                     "limit the resolver's UDP answers to 1232 bytes, and restart a"
                                             + " client that keeps a TCP connection to it; for other"
-                                            + " causes see docs/operating/policy-domains.md"));
+                                            + " causes see docs/operating/policy.md"));
             case EVICTED ->
                     Optional.of(
                             Finding.warn(

@@ -113,7 +113,7 @@ final class FlagAdvisor {
                             Topic.FLAGS,
                             "a peer is on the same subnet",
                             "unencrypted traffic to it needs no encapsulation; read the limits in"
-                                    + " docs/operating/direct-routing.md",
+                                    + " docs/operating/datapaths.md",
                             "--direct-routing"));
         }
     }

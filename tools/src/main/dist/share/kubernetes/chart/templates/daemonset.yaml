@@ -39,7 +39,7 @@ spec:
         image: {{ .Values.image }}
         command: [/usr/lib/weaved/libexec/kubernetes]
         env:
-        # Settings, such as {name: IPALLOC_RANGE, value: 10.32.0.0/12}: see docs/operating/kubernetes.md.
+        # Settings, such as {name: IPALLOC_RANGE, value: 10.32.0.0/12}: see docs/operating/kubernetes-reference.md.
         {{- range $name, $value := .Values.env }}
         - {name: {{ $name }}, value: {{ quote $value }}}
         {{- end }}
@@ -55,7 +55,7 @@ spec:
         {{- end }}
         securityContext:
           {{- if .Values.privileged }}
-          # For a list of capabilities instead, see "Privileges" in docs/operating/helm.md.
+          # For a list of capabilities instead, see "Privileges" in docs/operating/kubernetes-reference.md.
           privileged: true
           {{- else }}
           {{- include "weaved.capabilities" . | nindent 10 }}

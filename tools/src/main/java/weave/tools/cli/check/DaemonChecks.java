@@ -119,7 +119,7 @@ final class DaemonChecks {
                         + " on this host's subnet";
         String advice =
                 "if you trust that network, --direct-routing on both ends is faster; see"
-                        + " docs/operating/direct-routing.md";
+                        + " docs/operating/datapaths.md";
         return count == 0
                 ? Optional.empty()
                 : Optional.of(new CheckLine(CheckLine.Level.OK, "routing", text, advice));
