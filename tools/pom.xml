@@ -117,6 +117,7 @@
     <properties>
         <alone.tests>alone</alone.tests>
         <package.architecture>amd64</package.architecture>
+        <package.foreign>arm64</package.foreign>
         <package.folder>${project.build.directory}/package</package.folder>
     </properties>
 
@@ -398,10 +399,11 @@
             </activation>
             <properties>
                 <package.architecture>arm64</package.architecture>
+                <package.foreign>amd64</package.foreign>
             </properties>
         </profile>
         <profile>
-            <!-- target/package: what is installed on hosts of this machine's architecture, as a Debian
+            <!-- target/package: what is installed on hosts of package.architecture, as a Debian
                  package and as an archive, with a Java runtime. Takes half a minute. -->
             <id>package</id>
             <build>
@@ -473,7 +475,7 @@
                                 </goals>
                                 <configuration>
                                     <deb>${package.folder}/weaved_${package.version}_${package.architecture}.deb</deb>
-                                    <controlDir>${package.folder}/control</controlDir>
+                                    <controlDir>${project.build.directory}/stage/${package.architecture}/control</controlDir>
                                     <compression>gzip</compression>
                                     <attach>false</attach>
                                     <dataSet>
@@ -497,12 +499,67 @@
                                 </goals>
                                 <configuration>
                                     <target>
-                                        <exec executable="sha256sum" dir="${package.folder}"
+                                        <exec executable="sh" dir="${package.folder}"
                                               output="${package.folder}/SHA256SUMS" failonerror="true">
-                                            <arg value="weaved_${package.version}_${package.architecture}.deb"/>
-                                            <arg value="weaved-${package.version}-linux-${package.architecture}.tar.gz"/>
+                                            <arg value="-c"/>
+                                            <arg value="sha256sum *.deb *.tar.gz *.sbom.json"/>
                                         </exec>
                                     </target>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <!-- With the profile above: also for the architecture that this machine does not have. -->
+            <id>both-architectures</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>stage-foreign</id>
+                                <phase>package</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>${project.basedir}/src/main/package/stage</executable>
+                                    <arguments>
+                                        <argument>${package.version}</argument>
+                                        <argument>${package.foreign}</argument>
+                                        <argument>${project.build.outputTimestamp}</argument>
+                                        <argument>--keep</argument>
+                                    </arguments>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.vafer</groupId>
+                        <artifactId>jdeb</artifactId>
+                        <executions>
+                            <execution>
+                                <id>deb-foreign</id>
+                                <phase>package</phase>
+                                <goals>
+                                    <goal>jdeb</goal>
+                                </goals>
+                                <configuration>
+                                    <deb>${package.folder}/weaved_${package.version}_${package.foreign}.deb</deb>
+                                    <controlDir>${project.build.directory}/stage/${package.foreign}/control</controlDir>
+                                    <compression>gzip</compression>
+                                    <attach>false</attach>
+                                    <dataSet>
+                                        <data>
+                                            <type>archive</type>
+                                            <src>${package.folder}/weaved-${package.version}-linux-${package.foreign}.tar.gz</src>
+                                        </data>
+                                    </dataSet>
                                 </configuration>
                             </execution>
                         </executions>

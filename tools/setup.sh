@@ -35,9 +35,15 @@ docker                          docker-cli          docker-client
 docker-compose                  docker-compose      hosts
 /usr/bin/containerd             containerd          cluster
 podman                          podman              hosts
-aarch64-linux-gnu-gcc           gcc-aarch64-linux-gnu hosts
-qemu-aarch64-static             qemu-user-static    hosts
-busybox                         busybox-static      hosts lab cluster
+aarch64-linux-gnu-gcc           gcc-aarch64-linux-gnu hosts for-arm64
+/usr/aarch64-linux-gnu/include/string.h libc6-dev-arm64-cross hosts for-arm64
+qemu-aarch64-static             qemu-user-static    hosts for-arm64
+x86_64-linux-gnu-gcc            gcc-x86-64-linux-gnu for-amd64
+/usr/x86_64-linux-gnu/include/string.h libc6-dev-amd64-cross for-amd64
+qemu-x86_64-static              qemu-user-static    for-amd64
+/usr/share/keyrings/debian-archive-keyring.gpg debian-archive-keyring for-arm64 for-amd64
+rpmbuild                        rpm                 rpm releases hosts
+busybox                         busybox-static      hosts lab cluster guest
 dig                             bind9-dnsutils      hosts
 /usr/lib/cni/portmap            containernetworking-plugins hosts cluster
 dnsmasq                         dnsmasq-base        hosts
@@ -52,9 +58,10 @@ skopeo                          skopeo              push
 mmdebstrap                      mmdebstrap          releases
 lintian                         lintian             releases
 qemu-system-x86_64              qemu-system-x86     lab
-depmod                          kmod                hosts lab
+qemu-system-aarch64             qemu-system-arm     guest
+depmod                          kmod                hosts lab guest
 setpriv                         util-linux          hosts lab
-xz                              xz-utils            lab
+xz                              xz-utils            lab guest
 zstd                            zstd                lab
 '
 # shellcheck disable=SC2034 # for the readers
@@ -247,8 +254,19 @@ download_host_software() (
     echo "$installed" >"$folder/complete"
 )
 
-# Builds the package of this machine's architecture from the checkout. Sets `version` and `package`.
-build_package() {
+# Prints this machine's architecture by Debian's name.
+native_architecture() {
+    case $(uname -m) in
+        x86_64) echo amd64 ;;
+        aarch64) echo arm64 ;;
+        *) die "weaved runs on x86-64 and arm64, not on $(uname -m)" ;;
+    esac
+}
+
+foreign_architecture() { [ "$(native_architecture)" = amd64 ] && echo arm64 || echo amd64; }
+
+# run_package_build MAVEN-ARGUMENT...: sets `version`.
+run_package_build() {
     local commit
     # What is built between two releases is newer than the first one, and each later than the one before.
     version=$(sed -n 's,^    <version>\(.*\)</version>,\1,p' "$top/pom.xml")
@@ -257,9 +275,26 @@ build_package() {
     fi
     say "building weaved $version"
     (cd "$top" && patiently "building" mvn -B -q -DskipTests -Dspotless.check.skip=true -Ppackage \
-        "-Dpackage.version=$version" package) || die "the build failed"
-    package=$(echo "$top/tools/target/package/weaved_${version}_"*.deb)
+        "-Dpackage.version=$version" "$@" package) || die "the build failed"
+}
+
+# build_package [amd64|arm64]: builds the package from the checkout, by default for this machine. Sets
+# `version` and `package`.
+# shellcheck disable=SC2120 # the argument is optional
+build_package() {
+    local architecture=${1:-$(native_architecture)}
+    [ "$architecture" = "$(native_architecture)" ] || install_missing "for-$architecture"
+    run_package_build "-Dpackage.architecture=$architecture"
+    package=$top/tools/target/package/weaved_${version}_$architecture.deb
     [ -f "$package" ] || die "the build left no package"
+}
+
+# Builds the packages of both architectures with one compilation. Sets `version` and the array `packages`.
+build_packages() {
+    install_missing "for-$(foreign_architecture)"
+    run_package_build -Pboth-architectures
+    packages=("$top/tools/target/package/weaved_${version}_"{amd64,arm64}.deb)
+    if [ ! -f "${packages[0]}" ] || [ ! -f "${packages[1]}" ]; then die "the build left no packages"; fi
 }
 
 # Reads JUnit's reports and prints how many tests they have in all, failed and skipped.
