@@ -55,6 +55,8 @@
 #include <poll.h>
 #include <sys/mman.h>
 #include <sys/epoll.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
 #include <sys/eventfd.h>
 #include <sys/timerfd.h>
 #include <sys/timex.h>
@@ -1436,6 +1438,7 @@ static void print_fcntl(void)
     CONSTANT(O_CREAT);
     CONSTANT(O_NONBLOCK);
     CONSTANT(O_CLOEXEC);
+    CONSTANT(O_PATH);
     CONSTANT(F_GETFL);
     CONSTANT(F_SETFL);
     CONSTANT(F_DUPFD_CLOEXEC);
@@ -1481,6 +1484,7 @@ static void print_sys_mman(void)
     CONSTANT(MAP_ANONYMOUS);
     CONSTANT(MAP_POPULATE);
     CONSTANT(MAP_HUGETLB);
+    CONSTANT(MAP_HUGE_SHIFT);
     CONSTANT(MADV_DONTNEED);
     CONSTANT(MADV_HUGEPAGE);
     CONSTANT(MADV_NOHUGEPAGE);
@@ -1544,12 +1548,24 @@ static void print_errno(void)
             fprintf(out, "%s %d\n", strerrorname_np(number), number);
 }
 
+/* What differs between architectures, or is not public in Java, goes to standard output. */
+static void print_architecture(void)
+{
+    FILE *out = stdout;
+
+    CONSTANT(SYS_bpf);
+    CONSTANT(RLIMIT_MEMLOCK);
+    CONSTANT(sizeof(struct epoll_event));
+    CONSTANT(offsetof(struct epoll_event, events));
+}
+
 int main(int argc, char **argv)
 {
     if (argc != 2) {
         fprintf(stderr, "usage: %s directory\n", argv[0]);
         return 2;
     }
+    print_architecture();
     header(argv[1], "sys/socket.h");
     print_sys_socket();
     header(argv[1], "sys/uio.h");

@@ -32,7 +32,8 @@ public final class BpfCall {
         }
     }
 
-    private static long number(String architecture) {
+    /** For a value of the property {@code os.arch}. */
+    static long number(String architecture) {
         return architecture.equals("amd64") ? 321 : 280;
     }
 }

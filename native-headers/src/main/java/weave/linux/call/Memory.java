@@ -16,6 +16,7 @@ public final class Memory {
     public static final int MAP_ANONYMOUS = 0x20;
     public static final int MAP_POPULATE = 0x8000;
     public static final int MAP_HUGETLB = 0x40000;
+    public static final int MAP_HUGE_SHIFT = 26;
     public static final int MADV_DONTNEED = 4;
     public static final int MADV_HUGEPAGE = 14;
     public static final int MADV_NOHUGEPAGE = 15;
@@ -28,7 +29,7 @@ public final class Memory {
     private static final MethodHandle GETRLIMIT = Downcalls.withErrno("getrlimit", 2);
 
     /** {@code RLIMIT_MEMLOCK} and {@code RLIM_INFINITY} of {@code <sys/resource.h>}. */
-    private static final int LOCKED_MEMORY = 8;
+    static final int LOCKED_MEMORY = 8;
 
     private static final long WITHOUT_LIMIT = -1;
 

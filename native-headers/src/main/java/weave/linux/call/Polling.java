@@ -1,6 +1,7 @@
 package weave.linux.call;
 
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
@@ -15,6 +16,11 @@ public final class Polling {
     public static final int EPOLL_CTL_ADD = 1;
     public static final int EPOLL_CTL_DEL = 2;
     public static final int EPOLLIN = 1;
+
+    /** {@code struct epoll_event} has 12 bytes on x86-64 and 16 on arm64. */
+    static final int EPOLL_EVENT_SIZE_MAX = 16;
+
+    static final int EPOLL_EVENTS_OFFSET = 0;
 
     private static final MethodHandle POLL = Downcalls.withErrno("poll", 3);
     private static final MethodHandle EPOLL_CREATE1 = Downcalls.withErrno("epoll_create1", 1);
@@ -57,8 +63,8 @@ public final class Polling {
     /** {@code epoll_ctl(2)} with these events and no user data: 0. For cold paths. */
     public static int epoll_ctl(CallState state, int epoll, int operation, int fd, int events) {
         try (Arena arena = Arena.ofConfined()) {
-            // struct epoll_event has 12 or 16 bytes, by architecture; the events come first.
-            long event = arena.allocateFrom(ValueLayout.JAVA_INT, events, 0, 0, 0).address();
+            MemorySegment event = arena.allocate(EPOLL_EVENT_SIZE_MAX, Long.BYTES);
+            event.set(ValueLayout.JAVA_INT, EPOLL_EVENTS_OFFSET, events);
             return state.resultOf(
                     (int)
                             (long)
@@ -67,7 +73,7 @@ public final class Polling {
                                             (long) epoll,
                                             (long) operation,
                                             (long) fd,
-                                            event));
+                                            event.address()));
         } catch (Throwable thrown) {
             throw Downcalls.unreachable(thrown);
         }

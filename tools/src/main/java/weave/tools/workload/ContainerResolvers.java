@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static weave.linux.call.Files.O_CLOEXEC;
 import static weave.linux.call.Files.O_NONBLOCK;
+import static weave.linux.call.Files.O_PATH;
 import static weave.linux.call.Files.O_RDONLY;
 import static weave.linux.call.Files.open;
 import static weave.linux.call.Files.read;
@@ -36,9 +37,6 @@ import weave.linux.call.FileDescriptor;
  */
 record ContainerResolvers(List<InetAddress> own, List<InetAddress> viaHost) {
     static final ContainerResolvers NONE = new ContainerResolvers(List.of(), List.of());
-
-    /** The same on x86-64 and arm64. */
-    private static final int O_PATH = 0x200000;
 
     private static final int LENGTH_MAX = 16_384;
 
