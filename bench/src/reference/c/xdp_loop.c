@@ -57,6 +57,7 @@ enum {
     BATCH = 64,
     BIND_TRIES = 50,
     HUGE_PAGE_SIZE = 2 << 20,
+    TRANSPARENT_PAGE_MAX = 32 << 20,
     BUSY_POLL_MICROS = 20,
     PAUSE_MICROS = 20000,
 };
@@ -298,16 +299,24 @@ static void attach(const char *device, int queue, int flags)
 
 static char *map_memory(size_t length, int huge)
 {
-    int flags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE;
-    char *at = huge ? mmap(NULL, length, PROT_READ | PROT_WRITE, flags | MAP_HUGETLB, -1, 0)
+    int protection = PROT_READ | PROT_WRITE, flags = MAP_PRIVATE | MAP_ANONYMOUS;
+    int reserved = flags | MAP_POPULATE | MAP_HUGETLB;
+    /* As in FrameMemory: reserved pages of 2 MB, then of the default size, then transparent ones. */
+    char *at = huge ? mmap(NULL, length, protection, reserved | 21 << MAP_HUGE_SHIFT, -1, 0)
             : MAP_FAILED;
+    if (huge && at == MAP_FAILED)
+        at = mmap(NULL, length, protection, reserved, -1, 0);
     if (at != MAP_FAILED)
         return at;
-    at = mmap(NULL, length + HUGE_PAGE_SIZE, PROT_READ | PROT_WRITE,
-            MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    /* A transparent huge page is what one page table maps. */
+    size_t page = sysconf(_SC_PAGESIZE), alignment = page / sizeof(void *) * page;
+    if (alignment > TRANSPARENT_PAGE_MAX)
+        alignment = HUGE_PAGE_SIZE;
+    length = (length + alignment - 1) & -alignment;
+    at = mmap(NULL, length + alignment, protection, flags, -1, 0);
     if (at == MAP_FAILED)
         fail("mmap");
-    at = (char *)(((uintptr_t)at + HUGE_PAGE_SIZE - 1) & -(uintptr_t)HUGE_PAGE_SIZE);
+    at = (char *)(((uintptr_t)at + alignment - 1) & -(uintptr_t)alignment);
     if (huge)
         madvise(at, length, MADV_HUGEPAGE);
     return at;

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import weave.core.frame.HugePageSizes;
 import weave.core.frame.PageKind;
 import weave.core.tuning.IdleMode;
 import weave.core.tuning.Tuning;
@@ -128,7 +129,9 @@ final class TuningOutcome {
         if (!tuning.hugePages() || pages == PageKind.HUGE) {
             return;
         }
-        String reason = "--huge-pages: not enough 2 MB huge pages are reserved (vm.nr_hugepages)";
+        String reason =
+                "--huge-pages: not enough 2 MB huge pages are reserved (%s)"
+                        .formatted(HugePageSizes.ofKernel().reservingSetting());
         lines.add(
                 pages == PageKind.TRANSPARENT
                         ? reason + "; using transparent huge pages where available"

@@ -2,6 +2,7 @@ package weave.core.frame;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import weave.linux.call.CallState;
 import weave.linux.call.Memory;
@@ -13,8 +14,8 @@ import weave.linux.call.Memory;
  * block closes it, after every agent that uses offsets or addresses in it has stopped.
  */
 public final class FrameMemory implements AutoCloseable {
-    private static final int PAGE_SIZE = 4096;
-    private static final long HUGE_PAGE_SIZE = 2 * 1024 * 1024;
+    /** A multiple of every kernel's page size. */
+    private static final int PAGE_SIZE_MAX = 64 * 1024;
 
     private final Arena arena = Arena.ofShared();
     private final MemorySegment segment;
@@ -41,29 +42,43 @@ public final class FrameMemory implements AutoCloseable {
      *     tells what it had
      */
     public FrameMemory(int frameCount, int frameSize, boolean hugePages) {
+        this(frameCount, frameSize, hugePages ? HugePageSizes.ofKernel() : null);
+    }
+
+    /**
+     * @param sizes null for small pages
+     */
+    FrameMemory(int frameCount, int frameSize, HugePageSizes sizes) {
         int length = Math.multiplyExact(frameCount, frameSize);
         this.frameCount = frameCount;
         this.frameSize = frameSize;
-        pages = hugePages ? mapHuge(length) : PageKind.SMALL;
-        if (pages != PageKind.SMALL) {
-            long aligned = mapping + HUGE_PAGE_SIZE - 1 & -HUGE_PAGE_SIZE;
+        pages = sizes != null ? mapHuge(length, sizes) : PageKind.SMALL;
+        if (sizes != null && pages != PageKind.SMALL) {
+            long aligned =
+                    pages == PageKind.HUGE
+                            ? mapping
+                            : BitUtil.align(mapping, sizes.transparentAlignment());
             segment = Memory.segment(aligned, length).fill((byte) 0);
         } else if (mapping != 0 || map(new CallState(), length, 0)) {
             segment = Memory.segment(mapping, length);
         } else {
-            segment = arena.allocate(length, PAGE_SIZE);
+            segment = arena.allocate(length, PAGE_SIZE_MAX);
         }
         buffer = new UnsafeBuffer(segment.address(), length);
     }
 
-    private PageKind mapHuge(int length) {
+    private PageKind mapHuge(long length, HugePageSizes sizes) {
         CallState state = new CallState();
-        long rounded = length + HUGE_PAGE_SIZE - 1 & -HUGE_PAGE_SIZE;
-        if (map(state, rounded, Memory.MAP_HUGETLB)) {
-            return PageKind.HUGE;
+        for (long size : sizes.reserved()) {
+            // munmap(2) rejects a length that is not a multiple of the page size.
+            int ofSize = Long.numberOfTrailingZeros(size) << Memory.MAP_HUGE_SHIFT;
+            if (map(state, BitUtil.align(length, size), Memory.MAP_HUGETLB | ofSize)) {
+                return PageKind.HUGE;
+            }
         }
         // One huge page more, because a mapping begins anywhere and a huge page does not.
-        if (!map(state, rounded + HUGE_PAGE_SIZE, 0)) {
+        long alignment = sizes.transparentAlignment();
+        if (!map(state, BitUtil.align(length, alignment) + alignment, 0)) {
             return PageKind.SMALL;
         }
         int advised = Memory.madvise(state, mapping, mappingLength, Memory.MADV_HUGEPAGE);

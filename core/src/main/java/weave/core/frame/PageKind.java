@@ -8,10 +8,10 @@ public enum PageKind {
     /** Small pages, as the kernel gives them out by default. */
     SMALL,
 
-    /** Pages of 2 MB where the kernel finds them, asked for by {@code madvise(2)}. */
+    /** Huge pages where the kernel finds them, asked for by {@code madvise(2)}. */
     TRANSPARENT,
 
-    /** Pages of 2 MB out of those that the kernel has reserved for it. */
+    /** Huge pages out of those that the kernel has reserved for it. */
     HUGE;
 
     /** The smaller of two kinds. */

@@ -39,6 +39,20 @@ final class FrameMemoryTest {
     }
 
     @Test
+    void shouldAlignToTransparentPagesWhenTheyHave32Mb() {
+        long size = 32 * 1024 * 1024;
+        HugePageSizes sizes = new HugePageSizes(size, size);
+        for (int slots = 1; slots <= 4; slots++) {
+            try (FrameMemory memory = new FrameMemory(slots, 2 * 1024 * 1024 + 64, sizes)) {
+                assertEquals(
+                        0,
+                        memory.address(0) % (memory.pages() == PageKind.TRANSPARENT ? size : 4096));
+                memory.buffer().putByte(memory.buffer().capacity() - 1, (byte) 42);
+            }
+        }
+    }
+
+    @Test
     void shouldTakePagesOnlyWhenTheyAreWritten() throws Exception {
         int length = 512 * 1024 * 1024;
         long before = rollupKib("Rss");
