@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
 # Part of tools/check: the parts of --soak. A part is a function soak_NAME; most select tests by tags.
 
-SOAK_PARTS=(seeds long timing history boundary equivalence policy chart oldest families sid released kernels nics install)
+SOAK_PARTS=(seeds long timing history boundary equivalence policy chart oldest families sid released kernels nics install arm64)
 SID_PACKAGES=(containerd containernetworking-plugins docker.io docker-compose)
 WITH_SOAK=-Dexcluded.tests=kernel-lab
 # The releases that this version must work with. A test of one of them alone has its name as a tag.
@@ -108,6 +108,8 @@ soak_kernels() {
 soak_nics() { serial_tests "$WITH_SOAK" '-Dalone.tests=soak&guest'; }
 
 soak_install() { "$top/tools/package-lab" && echo package-lab >>"$work/scripts-passed"; }
+
+soak_arm64() { "$top/tools/arm64-lab" && echo arm64-lab >>"$work/scripts-passed"; }
 
 # unpack_sid FOLDER: unpacks today's packages into FOLDER/root. apt checks the signatures, with lists
 # and settings of its own; nothing is installed.

@@ -1,8 +1,5 @@
 # Read by tools/kernel-lab: fetches a kernel and makes what the lab boots from. `cache` is
-# set by the reader, with say, die and apt_install of tools/setup.sh.
-
-MIRROR=${WEAVED_DEBIAN_MIRROR:-http://deb.debian.org}
-KEYRING=/usr/share/keyrings/debian-archive-keyring.gpg
+# set by the reader, with say, die and apt_install of tools/setup.sh, and tools/src/debian.sh.
 
 # What the root is made of, loaded before there is one; a process needs the last one only.
 ROOT_MODULES='virtio_pci virtio_console virtio-rng 9pnet_virtio 9p overlay'
@@ -16,26 +13,6 @@ OLDEST_IMAGE=linux-image-5.10.0-30-amd64
 # Programs that the lab has and the machine need not.
 LAB_PACKAGES=(openvswitch-switch nftables bpftool)
 
-# apt with lists of its own: the suites that have the kernel, whatever this machine installs from.
-lab_apt() {
-    local command=$1
-    shift
-    "$command" -qq -o Dir::Etc::sourcelist="$cache/apt/sources.list" -o Dir::Etc::sourceparts=- \
-        -o Dir::State::lists="$cache/apt/lists" -o Dir::Cache::pkgcache= \
-        -o Dir::Cache::srcpkgcache= -o APT::Sandbox::User=root "$@"
-}
-
-# read_suites SUITE...: makes lab_apt use these suites of Debian.
-read_suites() {
-    local name archive
-    mkdir -p "$cache/apt/lists/partial"
-    for name; do
-        case $name in *-security) archive=debian-security ;; *) archive=debian ;; esac
-        echo "deb [signed-by=$KEYRING] $MIRROR/$archive $name main"
-    done >"$cache/apt/sources.list"
-    lab_apt apt-get update || die "cannot read Debian's package lists at $MIRROR"
-}
-
 # Sets `emulator` to a QEMU that emulates igb, as 8.0 and later do. On Debian 12 that is a backport,
 # which is unpacked into the cache.
 find_emulator_with_igb() {
@@ -44,8 +21,8 @@ find_emulator_with_igb() {
     if [ ! -d "$qemu" ]; then
         say "downloading a QEMU that emulates igb"
         stage=$(mktemp -d "$cache/qemu.XXXXXX")
-        read_suites bookworm-backports
-        (cd "$stage" && lab_apt apt-get download qemu-system-{x86,common,data} seabios) \
+        use_debian amd64 bookworm-backports
+        (cd "$stage" && debian_apt apt-get download qemu-system-{x86,common,data} seabios) \
             || die "cannot download QEMU: install version 8.0 or later"
         unpack_packages "$stage"
         mv "$stage/root" "$qemu"
@@ -60,28 +37,28 @@ find_emulator_with_igb() {
 fetch_kernel_package() {
     local suite=$1 folder=$2 name parts
     case $suite in
-        stable) read_suites bookworm bookworm-security ;;
-        process) read_suites bookworm ;;
-        oldest) read_suites bullseye ;;
-        backports) read_suites bookworm-backports ;;
-        zero-copy) read_suites trixie-backports ;;
+        stable) use_debian amd64 bookworm bookworm-security ;;
+        process) use_debian amd64 bookworm ;;
+        oldest) use_debian amd64 bullseye ;;
+        backports) use_debian amd64 bookworm-backports ;;
+        zero-copy) use_debian amd64 trixie-backports ;;
     esac
     if [ "$suite" = process ]; then
-        (cd "$folder" && lab_apt apt-get download user-mode-linux) || die "cannot download the kernel"
+        (cd "$folder" && debian_apt apt-get download user-mode-linux) || die "cannot download the kernel"
         return
     fi
     if [ "$suite" = oldest ]; then
         name=$OLDEST_IMAGE
     else
-        (cd "$folder" && lab_apt apt-get download linux-image-amd64) || die "cannot download the kernel"
+        (cd "$folder" && debian_apt apt-get download linux-image-amd64) || die "cannot download the kernel"
         name=$(dpkg-deb -f "$folder"/linux-image-amd64_*.deb Depends | grep -oE 'linux-image-[0-9][^ ,]*')
         rm "$folder"/linux-image-amd64_*.deb
     fi
     say "downloading $name"
     # Recent kernels are split into several packages.
-    mapfile -t parts < <(lab_apt apt-cache depends "$name" \
+    mapfile -t parts < <(debian_apt apt-cache depends "$name" \
         | grep -oP 'Depends: \Klinux-(base|binary|modules)-[0-9].*')
-    (cd "$folder" && lab_apt apt-get download "$name" "${parts[@]}") || die "cannot download $name"
+    (cd "$folder" && debian_apt apt-get download "$name" "${parts[@]}") || die "cannot download $name"
 }
 
 # Unpacks FOLDER/*.deb into FOLDER/root, with /lib and the like where Debian has them since 12.
