@@ -140,45 +140,6 @@
         </resources>
         <plugins>
             <plugin>
-                <artifactId>maven-antrun-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <!-- Sets package.version, unless the command line has. -->
-                        <id>version</id>
-                        <phase>initialize</phase>
-                        <goals>
-                            <goal>run</goal>
-                        </goals>
-                        <configuration>
-                            <exportAntProperties>true</exportAntProperties>
-                            <target>
-                                <exec executable="${project.basedir}/src/main/build/version"
-                                      outputproperty="package.version" logError="true" failonerror="true">
-                                    <arg value="${project.version}"/>
-                                </exec>
-                            </target>
-                        </configuration>
-                    </execution>
-                    <execution>
-                        <!-- The assembly would keep an earlier release's jars beside the new ones. -->
-                        <id>old-jars</id>
-                        <phase>prepare-package</phase>
-                        <goals>
-                            <goal>run</goal>
-                        </goals>
-                        <configuration>
-                            <target>
-                                <delete>
-                                    <fileset dir="${project.build.directory}/dist/lib" erroronmissingdir="false"
-                                             includes="native-headers-* core-* xdp-* vxlan-kernel-* gossip-* bench-* tools-*"
-                                             excludes="*-${project.version}.jar"/>
-                                </delete>
-                            </target>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
                     <execution>
@@ -330,6 +291,46 @@
                                 <successCode>0</successCode>
                                 <successCode>1</successCode>
                             </successCodes>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <!-- Last: the profile `package` inserts jdeb before this plugin, and adds the checksums to it. -->
+                <artifactId>maven-antrun-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- Sets package.version, unless the command line has. -->
+                        <id>version</id>
+                        <phase>initialize</phase>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <exportAntProperties>true</exportAntProperties>
+                            <target>
+                                <exec executable="${project.basedir}/src/main/build/version"
+                                      outputproperty="package.version" logError="true" failonerror="true">
+                                    <arg value="${project.version}"/>
+                                </exec>
+                            </target>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <!-- The assembly would keep an earlier release's jars beside the new ones. -->
+                        <id>old-jars</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <target>
+                                <delete>
+                                    <fileset dir="${project.build.directory}/dist/lib" erroronmissingdir="false"
+                                             includes="native-headers-* core-* xdp-* vxlan-kernel-* gossip-* bench-* tools-*"
+                                             excludes="*-${project.version}.jar"/>
+                                </delete>
+                            </target>
                         </configuration>
                     </execution>
                 </executions>

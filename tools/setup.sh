@@ -267,12 +267,7 @@ foreign_architecture() { [ "$(native_architecture)" = amd64 ] && echo arm64 || e
 
 # run_package_build MAVEN-ARGUMENT...: sets `version`.
 run_package_build() {
-    local commit
-    # What is built between two releases is newer than the first one, and each later than the one before.
-    version=$(sed -n 's,^    <version>\(.*\)</version>,\1,p' "$top/pom.xml")
-    if commit=$(TZ=UTC git -C "$top" log -1 --date=format-local:%Y%m%d%H%M%S --format=%cd.%h 2>/dev/null); then
-        version=$version+$commit
-    fi
+    version=$("$top/tools/src/main/build/version" "$(sed -n 's,^    <version>\(.*\)</version>,\1,p' "$top/pom.xml")")
     say "building weaved $version"
     (cd "$top" && patiently "building" mvn -B -q -DskipTests -Dspotless.check.skip=true -Ppackage \
         "-Dpackage.version=$version" "$@" package) || die "the build failed"
