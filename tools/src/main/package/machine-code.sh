@@ -15,11 +15,11 @@ require_native_files() {
         || die "no libsodium for $architecture: see the warning of fetch-libsodium, and build without mvn -o"
 }
 
-# unpack_libraries JARS FOLDER: extracts the native libraries of the jars in a folder.
+# unpack_libraries ROOT FOLDER: extracts the native libraries of the jars below ROOT.
 unpack_libraries() (
     mkdir -p "$2"
     cd "$2"
-    for jar in "$1"/*.jar; do
+    find "$1" -name '*.jar' | while read -r jar; do
         # A jar's list of names is not compressed, and grep is faster than a JVM.
         LC_ALL=C grep -qaP '[\w-]{4}\.so(?![a-z])' "$jar" || continue
         "$jdk/bin/jar" -tf "$jar" | sed -n '/\.so[.0-9]*$/p' | xargs -r "$jdk/bin/jar" -xf "$jar"
@@ -35,14 +35,15 @@ elf_files() {
     done
 }
 
-# require_machine FILE...
-require_machine() {
-    local file
-    for file; do
+# check_machine_code ROOT SCRATCH-FOLDER: fails on an ELF file of another architecture. Prints the newest
+# version of glibc that one asks for, which is the oldest that a host may have.
+check_machine_code() {
+    local binaries file
+    unpack_libraries "$1" "$2" || die "cannot read the jars in $1"
+    mapfile -t binaries < <(elf_files "$1" "$2")
+    for file in "${binaries[@]}"; do
         [ $(($(od -An -tu2 -j18 -N2 "$file"))) = "${ELF_MACHINES[$machine]}" ] \
             || die "$file is not for $architecture"
     done
+    LC_ALL=C grep -haoP 'GLIBC_\K2\.\d+' "${binaries[@]}" | sort -uV | tail -n 1
 }
-
-# Prints the newest version of glibc that the files ask for, which is the oldest that a host may have.
-libc_minimum() { grep -haoP 'GLIBC_\K2\.\d+' "$@" | sort -uV | tail -n 1; }

@@ -37,7 +37,8 @@ final class EnvironmentVariables {
             Pattern.compile("(?:variable\\w*\\([^,]+, \"|\"(?=[A-Z0-9]+_))([A-Z][A-Z0-9_]*)\"");
 
     /** Scripts that only the build runs. */
-    private static final Pattern UNSHIPPED = Pattern.compile("build/.*|c/build|package/stage");
+    private static final Pattern UNSHIPPED =
+            Pattern.compile("build/.*|c/build|package/(stage|runtime\\.sh|machine-code\\.sh)");
 
     private static final Pattern SHELL = Pattern.compile("#!.*sh\\b");
     private static final Pattern SHELL_READ = Pattern.compile("\\$\\{?#?([A-Z][A-Z0-9_]*)");
