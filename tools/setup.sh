@@ -292,6 +292,11 @@ build_packages() {
     if [ ! -f "${packages[0]}" ] || [ ! -f "${packages[1]}" ]; then die "the build left no packages"; fi
 }
 
+check_push_name() {
+    [[ $1 =~ ^[a-zA-Z0-9.-]+(:[0-9]+)?(/[a-z0-9._-]+)+:[a-zA-Z0-9._-]+$ ]] \
+        || refuse "--push wants REGISTRY/NAME:TAG, such as registry.example.org/weaved:0.2.0, not $1"
+}
+
 # Reads JUnit's reports and prints how many tests they have in all, failed and skipped.
 counts_of_reports() {
     tr '\n' ' ' | grep -o '<testsuite [^>]*' | awk '

@@ -6,8 +6,8 @@
 FURTHER='dash, coreutils, util-linux, mount, libc-bin, base-files, ebtables, ipset, nftables'
 # The plugin's script asks Docker for the swarm's managers with the first, and holds its socket with the second.
 OF_PLUGIN='netcat-openbsd, socat'
-# These only install others, or are wanted by such scripts.
-LEFT_OUT='debconf|debianutils|dpkg|mawk|perl-base|tar'
+# These only install others, or are wanted by such scripts or by ebtables-legacy-save.
+LEFT_OUT='debconf|debianutils|dpkg|mawk|(lib)?perl[-0-9a-z.]*|tar'
 SBOM=programs/usr/share/doc/weaved/sbom.json
 
 # unpack_layers PACKAGE FOLDER: leaves the trees system, programs and cache in FOLDER.
