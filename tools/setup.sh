@@ -41,7 +41,7 @@ qemu-aarch64-static             qemu-user-static    hosts for-arm64
 x86_64-linux-gnu-gcc            gcc-x86-64-linux-gnu for-amd64
 /usr/x86_64-linux-gnu/include/string.h libc6-dev-amd64-cross for-amd64
 qemu-x86_64-static              qemu-user-static    for-amd64
-/usr/share/keyrings/debian-archive-keyring.gpg debian-archive-keyring for-arm64 for-amd64
+/usr/share/keyrings/debian-archive-keyring.gpg debian-archive-keyring for-arm64 for-amd64 guest
 rpmbuild                        rpm                 rpm releases hosts
 busybox                         busybox-static      hosts lab cluster guest
 dig                             bind9-dnsutils      hosts
