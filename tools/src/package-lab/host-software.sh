@@ -46,22 +46,11 @@ make_software_disk() {
     say "hosts: creating a Debian 13 with firewalls, resolvers and NetworkManager"
     make_disk software trixie "udev,dbus,polkitd,iproute2,iptables,kmod,iputils-ping,bind9-dnsutils,busybox,\
 firewalld,ufw,systemd-resolved,network-manager,libvirt-daemon,libvirt-daemon-driver-network,\
-libvirt-daemon-config-network,libvirt-daemon-driver-qemu,libvirt-clients,dnsmasq-base"
+libvirt-daemon-config-network,libvirt-daemon-driver-qemu,libvirt-clients,dnsmasq-base,rpm"
     cp "$package" "$work/software/var/tmp/weaved.deb"
+    convert_to_rpm "$package" "$work/software/var/tmp/weaved.rpm"
     # The link to systemd-resolved's file leads nowhere until that runs.
     install -m 644 /dev/null "$work/software/etc/resolv.conf"
-    printf '127.0.0.1 localhost\n192.0.2.1 host1\n192.0.2.2 host2\n' >"$work/software/etc/hosts"
-}
-
-# Two machines with the same disk, whose changes are discarded. The README calls them host1 and host2.
-boot_software_hosts() {
-    local n
-    for n in 1 2; do
-        DISCARD=yes boot "host$n" software
-        on "host$n" "hostname host$n; tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id
-            systemctl start dbus"
-    done
-    link_hosts
 }
 
 # The README's line for each firewall among the arguments.
@@ -84,15 +73,15 @@ expect_tcp() {
         || die "box1 does not reach box2 by TCP"
 }
 
-# quick_start_beside before|after SOFTWARE...
+# quick_start_beside INSTALL before|after SOFTWARE...: leaves the hosts running.
 quick_start_beside() {
-    local order=$1 host
-    shift
-    say "hosts: $* started $order weaved"
-    boot_software_hosts
+    local install=$1 order=$2 host
+    shift 2
+    say "hosts: $* started $order $install"
+    boot_pair software
     for host in host1 host2; do
         [ "$order" != before ] || with_each start $host "$@"
-        on $host 'dpkg -i /var/tmp/weaved.deb; systemctl -q is-active weaved' || die "weaved does not start"
+        on $host "$install; systemctl -q is-active weaved" || die "weaved does not start"
         [ "$order" != after ] || with_each start $host "$@"
         open_ports $host "$@"
     done
@@ -110,17 +99,28 @@ quick_start_beside() {
             weave check >/tmp/check || { cat /tmp/check; exit 1; }
             if grep -i firewall /tmp/check; then exit 1; fi' || die "$host is not healthy"
     done
+}
+
+# The distributions that use rpm run these two. firewalld does not start if a zone names a missing service.
+rpm_beside_defaults() {
+    quick_start_beside 'rpm -i --nodeps /var/tmp/weaved.rpm' before firewalld NetworkManager
+    on host1 'rpm --reinstall --nodeps /var/tmp/weaved.rpm; [ ! -e /etc/firewalld/services/weaved.xml ]'
+    expect_tcp
+    on host1 "rpm -e weaved; ${SOFTWARE[restart_firewalld]}
+        sh /var/lib/weave/programs/purge; ${SOFTWARE[restart_firewalld]}"
     halt_all
 }
 
 test_host_software() {
     local software order
     make_software_disk
+    rpm_beside_defaults
     for software in firewalld ufw resolved NetworkManager libvirt \
         'firewalld resolved NetworkManager libvirt' 'ufw resolved NetworkManager libvirt'; do
         for order in before after; do
             # shellcheck disable=SC2086 # a list
-            quick_start_beside $order $software
+            quick_start_beside 'dpkg -i /var/tmp/weaved.deb' $order $software
+            halt_all
         done
     done
     say "hosts: ok"

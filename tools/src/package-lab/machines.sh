@@ -15,6 +15,7 @@ make_disk() {
         --dpkgopt='path-exclude=/usr/share/man/*' \
         --setup-hook="mkdir -p \"\$1$authorities\"; [ ! -d $authorities ] || cp -rLT $authorities \"\$1$authorities\"" \
         "$2" "$work/$1" "$mirror" || die "mmdebstrap failed"
+    printf '127.0.0.1 localhost\n192.0.2.1 host1\n192.0.2.2 host2\n' >"$work/$1/etc/hosts"
 }
 
 init_of() { pgrep -P "${launchers[$1]}"; }
@@ -43,6 +44,18 @@ link_hosts() {
     local n
     ip link add eth0 netns "$(init_of host1)" type veth peer name eth0 netns "$(init_of host2)"
     for n in 1 2; do on "host$n" "ip address add 192.0.2.$n/24 dev eth0; ip link set eth0 up"; done
+}
+
+# boot_pair DISK: two machines with the same disk, whose changes are discarded. The README calls them
+# host1 and host2.
+boot_pair() {
+    local n
+    for n in 1 2; do
+        DISCARD=yes boot "host$n" "$1"
+        on "host$n" "hostname host$n; tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id
+            systemctl start dbus"
+    done
+    link_hosts
 }
 
 # online NAME COMMANDS: runs them on a machine that is not booted, with this machine's network.

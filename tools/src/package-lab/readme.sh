@@ -21,7 +21,6 @@ build_from_clone() {
     say "readme: creating a minimal Debian 13"
     make_disk built trixie git,ca-certificates
     git clone --quiet --bare "$top" "$work/built/srv/origin.git"
-    printf '127.0.0.1 localhost\n192.0.2.1 host1\n192.0.2.2 host2\n' >"$work/built/etc/hosts"
     # No service may start while the machine has this one's network.
     online built "printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
         git clone file:///srv/origin.git $CHECKOUT"

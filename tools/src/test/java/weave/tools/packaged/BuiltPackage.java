@@ -9,13 +9,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The Debian package that Maven has left. */
+/** The Debian package of this machine's architecture that Maven has left. */
 public final class BuiltPackage {
     private static final Path FOLDER = Path.of("target/package");
+    private static final String SUFFIX =
+            "_" + System.getProperty("os.arch").replace("aarch64", "arm64") + ".deb";
 
     private BuiltPackage() {}
 
-    /** Finds it; without one the test is skipped. */
+    /** Finds it; without one, as after an offline build, the test is skipped. */
     public static Path find() throws IOException {
         return find(FOLDER);
     }
@@ -29,7 +31,7 @@ public final class BuiltPackage {
 
     private static List<Path> packages(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(file -> file.toString().endsWith(".deb")).toList();
+            return files.filter(file -> file.toString().endsWith(SUFFIX)).toList();
         }
     }
 }

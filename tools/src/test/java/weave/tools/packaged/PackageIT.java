@@ -143,13 +143,23 @@ class PackageIT {
         String advice = machine.run("! weave status");
         assertTrue(advice.contains("systemctl start weaved"), advice);
 
-        // What dpkg does after it has unpacked a version whose template lacks the flags.
-        String warnings =
-                machine.run(
-                        ": >/usr/share/weaved/weaved.conf;"
-                                + " /var/lib/dpkg/info/weaved.postrm upgrade 0.1.0");
-        assertTrue(warnings.contains("0.1.0 lacks --http-read-only"), warnings);
-        assertEquals("--min-protocol-version=2\n", machine.run(active));
+        // What dpkg does after it has unpacked the same version, then one that lacks the flags.
+        String postrm = "/var/lib/dpkg/info/weaved.postrm upgrade 0.1.0";
+        String added = "--identity-file=/srv/key\n--password-file=/srv/passwords\n--lanes=2\n";
+        machine.run("printf %s '" + added + "' >>/etc/weave/weaved.conf");
+        assertEquals("", machine.run(postrm));
+        String warnings = machine.run(": >/usr/share/weaved/weaved.conf; " + postrm);
+        assertTrue(warnings.contains("(0.1.0) lacks --http-read-only: disabled"), warnings);
+        for (String flag : List.of("--identity-file", "--password-file", "--lanes")) {
+            assertTrue(warnings.contains("lacks " + flag + ", and does not start"), warnings);
+        }
+        assertEquals("--min-protocol-version=2\n" + added, machine.run(active));
+        machine.run("sed -i '/^--identity-file/,$d' /etc/weave/weaved.conf");
+        // The postinst of 0.1.0 (73db4075) restores these lines, so they must be flags that it has.
+        assertEquals(
+                "--http-read-only\n--refuse-container-peers\n--address-annotations=range\n"
+                        + "--strict-sources\n",
+                machine.run("sed -n 's/^#downgraded# //p' /etc/weave/weaved.conf"));
         machine.run(INSTALL);
         assertEquals(restrictions, machine.run(active));
 
