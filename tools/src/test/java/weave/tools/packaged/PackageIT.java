@@ -163,6 +163,9 @@ class PackageIT {
         machine.run(INSTALL);
         assertEquals(restrictions, machine.run(active));
 
+        // After a failed removal the bridge is the service's own.
+        machine.run("/var/lib/dpkg/info/weaved.postinst abort-remove; systemctl is-enabled weaved");
+
         String configure =
                 "rm /etc/weave/weaved.conf; /var/lib/dpkg/info/weaved.postinst configure";
         machine.run("rm /var/lib/weave/weavestate.db; " + configure + " ''");
