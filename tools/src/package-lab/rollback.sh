@@ -69,7 +69,7 @@ refuse_hand_over() {
         grep -e "'"$3"'" /tmp/said; grep "previous daemon keeps running\|previous one keeps running" /tmp/said
         [ "$before" = "$(systemctl show --value -p MainPID weaved)" ]
         weave report >/dev/null; ip netns add late; weave attach late; weave detach late; ip netns del late
-        curl -fsS -o /dev/null http://127.0.0.1:6784/
+        curl -fsS -o /dev/null -H "Accept: text/html" http://127.0.0.1:6784/
         journalctl --sync
         if journalctl _PID=$before | grep "NoClassDefFound\|ClassNotFound\|NoSuchFile"; then exit 1; fi' \
         || die "$1 has not kept its daemon"
