@@ -1,17 +1,17 @@
 package weave.tools;
 
-import java.util.StringTokenizer;
-import java.nio.charset.StandardCharsets;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.StringTokenizer;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -25,10 +25,12 @@ class DocsTest {
     private static final Pattern ADDRESS = Pattern.compile("[a-z]+:.*");
     private static final Pattern LINKED_TEXT = Pattern.compile("\\[([^]]*)]\\([^)]*\\)");
 
-    private static final Pattern PAGE_NAME = Pattern.compile("\\b(docs/|operating/)[a-z0-9/-]+\\.md");
+    private static final Pattern PAGE_NAME =
+            Pattern.compile("\\b(docs/|operating/)[a-z0-9/-]+\\.md");
     private static final int OPERATING_PAGES_MAX = 24;
     private static final int WORDS_MAX = 60_000;
-    private static final Set<String> FOR_DEVELOPERS = Set.of("protocol", "decisions", "development");
+    private static final Set<String> FOR_DEVELOPERS =
+            Set.of("protocol", "decisions", "development");
 
     private static final Path TOP = TidyTest.top();
     private static final Path INDEX = TOP.resolve("docs/README.md");
