@@ -140,6 +140,25 @@
         </resources>
         <plugins>
             <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>properties-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- Sets package.version. The command line overrides it. -->
+                        <id>version</id>
+                        <phase>initialize</phase>
+                        <goals>
+                            <goal>read-project-properties</goal>
+                        </goals>
+                        <configuration>
+                            <files>
+                                <file>${project.build.directory}/version.properties</file>
+                            </files>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
                     <execution>
@@ -215,6 +234,21 @@
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>exec-maven-plugin</artifactId>
                 <executions>
+                    <execution>
+                        <id>version</id>
+                        <phase>validate</phase>
+                        <goals>
+                            <goal>exec</goal>
+                        </goals>
+                        <configuration>
+                            <executable>sh</executable>
+                            <arguments>
+                                <argument>-c</argument>
+                                <argument>printf package.version= &amp;&amp; src/main/build/version ${project.version}</argument>
+                            </arguments>
+                            <outputFile>${project.build.directory}/version.properties</outputFile>
+                        </configuration>
+                    </execution>
                     <execution>
                         <!-- The service map's layout library, beside the page's own scripts. -->
                         <id>dagre</id>
@@ -299,23 +333,6 @@
                 <!-- Last: the profile `package` inserts jdeb before this plugin, and adds the checksums to it. -->
                 <artifactId>maven-antrun-plugin</artifactId>
                 <executions>
-                    <execution>
-                        <!-- Sets package.version, unless the command line has. -->
-                        <id>version</id>
-                        <phase>initialize</phase>
-                        <goals>
-                            <goal>run</goal>
-                        </goals>
-                        <configuration>
-                            <exportAntProperties>true</exportAntProperties>
-                            <target>
-                                <exec executable="${project.basedir}/src/main/build/version"
-                                      outputproperty="package.version" logError="true" failonerror="true">
-                                    <arg value="${project.version}"/>
-                                </exec>
-                            </target>
-                        </configuration>
-                    </execution>
                     <execution>
                         <!-- The assembly would keep an earlier release's jars beside the new ones. -->
                         <id>old-jars</id>

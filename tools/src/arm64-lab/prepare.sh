@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # variables are set by the reader
+# shellcheck shell=bash disable=SC2153,SC2154 # variables are set by the reader
 # Part of tools/arm64-lab: downloads the guest's root file system and kernels.
 
 # What the package and the scenario need. There is no JDK: the package must bring its own.
@@ -30,7 +30,7 @@ prepare_root() (
     say "downloading Debian 13 for arm64"
     rm -rf "$1.new"
     download_with_dependencies debian_apt "$1.new/debs" "${GUEST_PACKAGES//$'\n'/}" || die "cannot download it"
-    cd "$1.new"
+    cd "$1.new" || exit
     begin_root
     mkdir -p var/lib/dpkg/info usr/lib/modules
     echo 1 >var/lib/dpkg/info/format
@@ -54,7 +54,7 @@ prepare_kernel() (
     say "downloading $name"
     rm -rf "$1.new"
     mkdir -p "$1.new"/stage/{bin,modules}
-    cd "$1.new"
+    cd "$1.new" || exit
     debian_apt apt-get download "$name" || die "cannot download $name"
     unpack_package ./*.deb --wildcards './boot/vmlinuz*' '*/modules.*' '*/kernel/drivers/net/'{veth,tun,dummy}'.ko*' \
         '*/kernel/'{arch,crypto,lib,net,fs/{9p,netfs,overlayfs},drivers/{virtio,char/hw_random,net/vxlan}}'/*'

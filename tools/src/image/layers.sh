@@ -47,7 +47,7 @@ runs_here() {
 
 # unpack_system FOLDER DISTRIBUTION ARCHITECTURE: also adds the packages to the bill of materials.
 unpack_system() (
-    cd "$1/system"
+    cd "$1/system" || exit
     begin_root
     mkdir var/lib/dpkg/status.d
     parts=

@@ -18,7 +18,7 @@ require_native_files() {
 # unpack_libraries ROOT FOLDER: extracts the native libraries of the jars below ROOT.
 unpack_libraries() (
     mkdir -p "$2"
-    cd "$2"
+    cd "$2" || exit
     find "$1" -name '*.jar' | while read -r jar; do
         # A jar's list of names is not compressed, and grep is faster than a JVM.
         LC_ALL=C grep -qaP '[\w-]{4}\.so(?![a-z])' "$jar" || continue

@@ -47,13 +47,13 @@ link_foreign_runtime() {
 # link_from_debian FOLDER: leaves FOLDER/runtime.
 link_from_debian() (
     mkdir -p "$1/root"
-    cd "$1"
+    cd "$1" || exit
     debian_apt apt-get download "$JDK_PACKAGE" "${JDK_PACKAGE/-jdk-/-jre-}" libc6 libgcc-s1 libstdc++6 zlib1g \
         || die "cannot download $JDK_PACKAGE for $architecture"
-    cd root
+    cd root || exit
     begin_root
     for deb in ../*.deb; do unpack_package "$deb"; done
-    cd ..
+    cd .. || exit
     its_jdk=$1/root/usr/lib/jvm/java-$JDK_FEATURE_MIN-openjdk-$architecture
     emulated=("qemu-$machine-static" -L "$1/root")
     options=(--module-path "$its_jdk/jmods" --output runtime "${JLINK_OPTIONS[@]}")
