@@ -42,7 +42,8 @@ import weave.tools.policy.PolicyOptions;
         customSynopsis = "weaved [<flag>...] [<peer>...] [@<file>]",
         description =
                 "One reachable peer is enough; the others are discovered. A file holds more flags"
-                        + " and peers. Defaults are in brackets; every switch also accepts =false.",
+                        + " and peers; the service reads /etc/weave/weaved.conf. Defaults are in"
+                        + " brackets; every switch also accepts =false.",
         footer = {
             "",
             "Environment variables: WEAVE_PASSWORD, WEAVE_PORT, WEAVE_MTU, WEAVE_KEY_LOG,"
