@@ -62,6 +62,8 @@ start_cluster_with_registry() {
 # A pod on node 2 requests a page from a pod on node 1: by its service's name, and at each of its addresses.
 check_pods() {
     local addresses address
+    # A new cluster refuses pods until its controller has created this account.
+    until_true 120 lab_kubectl get serviceaccount default || return
     lab_kubectl run web --image=localhost/busybox:1 '--overrides={"spec": {"nodeName": "node1"}}' \
         --port=80 --expose -- httpd -f -h /etc \
         && lab_kubectl run client --image=localhost/busybox:1 '--overrides={"spec": {"nodeName": "node2"}}' \
