@@ -22,7 +22,7 @@ import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.NettyControlLoop;
 import weave.tools.daemon.Services;
 import weave.tools.datapath.DatapathConfig;
-import weave.tools.datapath.EspRulesService;
+import weave.tools.datapath.EspService;
 import weave.tools.datapath.HostSide;
 import weave.tools.datapath.NodeDatapath;
 import weave.tools.datapath.NodeEncryption;
@@ -46,6 +46,7 @@ final class NodeOverlays {
     private final Optional<FastDatapathOverlay> fast;
     private final Optional<EspFirewall> espRules;
     private boolean isEncrypted;
+    private volatile String espObstacle = "";
 
     NodeOverlays(
             DatapathConfig config,
@@ -86,8 +87,8 @@ final class NodeOverlays {
     }
 
     void addTo(Services services) {
-        espRules.ifPresent(
-                rules -> services.add("encryption", () -> Optional.of(new EspRulesService(rules))));
+        espRules.map(rules -> new EspService(rules, () -> espObstacle))
+                .ifPresent(service -> services.add("encryption", () -> Optional.of(service)));
     }
 
     /**
@@ -128,6 +129,7 @@ final class NodeOverlays {
         host.uplink().logVxlan(config, true);
         if (espRules.isPresent()) {
             EspKernel esp = NodeEncryption.open(config, espRules.get());
+            espObstacle = esp.trouble();
             fast.orElseThrow()
                     .encryptBy(
                             dataplane.tunnels(

@@ -50,6 +50,7 @@ class HardeningIT {
         host.start(
                 "--docker-api=",
                 "--password=wfvAwt7sj",
+                "--datapath=sleeve",
                 "--min-protocol-version=2",
                 "--http-read-only",
                 "--refuse-container-peers");

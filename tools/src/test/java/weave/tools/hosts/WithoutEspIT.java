@@ -27,10 +27,14 @@ class WithoutEspIT {
 
         if (hasEsp(lab.namespace("probe"))) {
             one.awaitConnection("established", "fastdp.*encrypted=true", Host.SOON);
+            assertFalse(one.get("/status").contains("EspUnavailable"));
             return;
         }
         one.awaitConnection("established", "sleeve.*encrypted=true", Host.SOON);
-        assertFalse(one.get("/status/connections").contains("fastdp"), "nothing is wrong");
+        assertFalse(one.get("/status/connections").contains("fastdp"), "Weave Net's format");
+        String status = one.get("/status");
+        assertTrue(status.contains("EspUnavailable (warn)"), status);
+        assertTrue(status.contains("this kernel has no "), status);
         assertTrue(one.get("/report").contains("fastdp is dead: this kernel has no "));
         one.awaitLog("Encryption of fastdp: this kernel has no ", Host.SOON);
         String rules = one.namespace().run("iptables-save").orFail();

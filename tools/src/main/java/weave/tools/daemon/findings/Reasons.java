@@ -231,6 +231,12 @@ public final class Reasons {
      */
     public static final String ENCRYPTION_TRANSITION = "EncryptionTransition";
 
+    /**
+     * Warn: encrypted connections use sleeve, because this host cannot use ESP. Load {@code esp4}
+     * and restart, or set {@code --datapath=sleeve}.
+     */
+    public static final String ESP_UNAVAILABLE = "EspUnavailable";
+
     /** Fail: encrypted connections use sleeve. Repair iptables or nft. */
     public static final String ESP_RULES_MISSING = "EspRulesMissing";
 
