@@ -18,7 +18,7 @@ unpack_layers() {
 
     # The programs, as on a host that has the package. What fits no container is left out.
     dpkg-deb -x "$package" "$folder/programs"
-    (cd "$folder/programs/usr" && rm -rf lib/systemd lib/NetworkManager share/{bash-completion,lintian,man,weaved})
+    (cd "$folder/programs/usr" && rm -rf lib/systemd lib/NetworkManager share/{bash-completion,doc/weaved/docs,lintian,man,weaved})
     [ ! -d "$folder/programs/usr/lib/weaved/cache" ] \
         || mv "$folder/programs/usr/lib/weaved/cache" "$folder/cache/usr/lib/weaved/"
 

@@ -55,6 +55,7 @@ class PackageIT {
         machine.run("weave-bench seal-aegis --small --sizes 64");
         machine.run("grep -q libsodium /usr/share/doc/weaved/sbom.json");
         machine.run("grep -q dagre /usr/share/doc/weaved/sbom.json");
+        machine.run("test -s /usr/share/doc/weaved/docs/operating/troubleshooting.md");
         machine.run("ip netns add one; ip netns add two; weave attach one");
         String address = machine.run("weave attach two").strip();
         machine.run(PING + "-c 1 " + address);
