@@ -67,7 +67,7 @@ final class ClientViews {
         WorkloadSnapshot snapshot = workloads.get();
         Optional<Workload> found =
                 snapshot.localByAddress(client).or(() -> snapshot.byAddress(client));
-        if (found.isEmpty()) {
+        if (found.isEmpty() || found.get().isStarting()) {
             return new ClientView(access, _ -> false, false, isAnyStarting);
         }
         List<Cidr> own =

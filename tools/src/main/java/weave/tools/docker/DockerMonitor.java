@@ -90,6 +90,11 @@ public final class DockerMonitor implements ContainerRuntime, Service {
         return Optional.ofNullable(outage);
     }
 
+    /** Whether Docker serves its API, which it does not while it starts. */
+    public boolean isConnected() {
+        return isConnected;
+    }
+
     /** Docker does not list a container's address on {@code docker_gwbridge}; the kernel does. */
     @Override
     public Optional<RuntimeContainer> container(String idOrName) throws IOException {

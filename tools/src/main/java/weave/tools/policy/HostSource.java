@@ -47,6 +47,11 @@ public final class HostSource implements PolicySource {
             String name = endpoint.name().substring(endpoint.name().indexOf('/') + 1);
             return hasClusterSource ? Optional.empty() : workload(endpoint, name, Map.of());
         }
+        // Docker answers no inspection of a container that it is starting.
+        var starting = registry.snapshot().local(endpoint.ident()).filter(one -> one.isStarting());
+        if (starting.isPresent()) {
+            return workload(endpoint, starting.get().name(), starting.get().labels());
+        }
         Optional<RuntimeContainer> container;
         try {
             container = registry.container(endpoint.ident());

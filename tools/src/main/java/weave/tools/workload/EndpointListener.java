@@ -3,8 +3,8 @@ package weave.tools.workload;
 import java.nio.file.Path;
 
 /**
- * Receives early notice of Docker endpoints from the network driver. The registry learns of a
- * container only after Docker has started it, and by then its first packets may have been sent.
+ * Receives early notice of Docker endpoints from the network driver. The registry has Docker's
+ * record only after a container has started, and by then its first packets may have been sent.
  */
 public interface EndpointListener {
     /** Ignores all endpoints. */
@@ -12,7 +12,7 @@ public interface EndpointListener {
 
     /**
      * Docker is about to move an endpoint into a container. It waits for this call, so the call
-     * must not use Docker's API.
+     * must not inspect the container.
      *
      * @param sandbox the container's network namespace; it may not exist yet
      * @param isInternal whether the network was created with {@code --internal}

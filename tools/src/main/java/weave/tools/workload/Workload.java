@@ -44,6 +44,8 @@ public record Workload(
         CNI,
         /** An endpoint in a Docker network of our driver. */
         DOCKER_NETWORK,
+        /** Such an endpoint from the driver's {@code Join} until Docker's record lists it. */
+        DOCKER_JOIN,
         /** Found on the bridge, and reported by no service. */
         DISCOVERED,
         GOSSIP,
@@ -86,6 +88,10 @@ public record Workload(
             return source == Source.DISCOVERED;
         }
 
+        boolean isOfDockerNetwork() {
+            return source == Source.DOCKER_NETWORK || source == Source.DOCKER_JOIN;
+        }
+
         /** This report of a port, with the MAC and the addresses of an earlier one. */
         Interface addedTo(Interface earlier) {
             return new Interface(
@@ -120,6 +126,12 @@ public record Workload(
 
     public boolean isPod() {
         return !namespace.isEmpty();
+    }
+
+    /** Whether only the network driver has reported it, so that its other networks are unknown. */
+    public boolean isStarting() {
+        return container.isEmpty()
+                && interfaces.stream().anyMatch(own -> own.source == Source.DOCKER_JOIN);
     }
 
     /** The runtime's id of the container, also where the ident is that of a CNI attachment. */

@@ -141,6 +141,16 @@ public final class WorkloadRegistry {
         }
     }
 
+    /** Reports an endpoint that Docker is about to move into a container. Does not query Docker. */
+    public void joining(String id, String name, Map<String, String> labels, Interface added) {
+        UnaryOperator<Workload> join =
+                one ->
+                        one.isPod()
+                                ? one
+                                : attach(one, "", Optional.empty(), added).called("", name, labels);
+        reports.run(id, () -> update(id, join));
+    }
+
     /** Reports an interface as read from inside its container, which may have reconfigured it. */
     void observed(String id, String name, Interface found) {
         report(id, name, () -> restricted(found));
@@ -282,7 +292,7 @@ public final class WorkloadRegistry {
         reports.run(
                 id,
                 () -> {
-                    update(id, one -> without(one, own -> own.source() != Source.DOCKER_NETWORK));
+                    update(id, one -> without(one, own -> !own.isOfDockerNetwork()));
                     if (snapshot.local(id).isEmpty()) {
                         publish(listener -> listener.containerEnded(id));
                     }

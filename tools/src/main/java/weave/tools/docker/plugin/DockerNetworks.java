@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import weave.gossip.ipam.Cidr;
 import weave.tools.docker.DockerClient;
 
@@ -47,6 +48,14 @@ final class DockerNetworks {
                     .ifPresent(found -> found.path("Containers").forEach(endpoints::add));
         }
         return endpoints;
+    }
+
+    /** An endpoint's name, which is that of its container, its MAC and its addresses. */
+    Optional<JsonNode> describe(Endpoint endpoint) throws IOException {
+        return docker.network(endpoint.network()).stream()
+                .flatMap(found -> found.path("Containers").valueStream())
+                .filter(one -> one.path("EndpointID").asText().equals(endpoint.id()))
+                .findFirst();
     }
 
     /**

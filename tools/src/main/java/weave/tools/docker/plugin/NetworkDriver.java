@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import weave.core.peer.PeerName;
@@ -54,6 +55,7 @@ final class NetworkDriver {
     private final RecentRequests requests;
     private final WorkloadRegistry registry;
     private final EndpointListener listener;
+    private final Consumer<Endpoint> identifier;
     private final AddressAnnouncer announcer;
     private final MulticastRoutes multicast = new MulticastRoutes();
 
@@ -61,6 +63,7 @@ final class NetworkDriver {
      * @param mtu of the interfaces, in bytes
      * @param options of the networks
      * @param ipam empty if this host allocates no addresses for Docker
+     * @param identifier reports a joining endpoint's container to the registry
      */
     NetworkDriver(
             HostEnds host,
@@ -69,7 +72,8 @@ final class NetworkDriver {
             Optional<IpamDriver> ipam,
             RecentRequests requests,
             WorkloadRegistry registry,
-            EndpointListener listener) {
+            EndpointListener listener,
+            Consumer<Endpoint> identifier) {
         this.host = host;
         this.mtu = mtu;
         this.options = options;
@@ -77,6 +81,7 @@ final class NetworkDriver {
         this.requests = requests;
         this.registry = registry;
         this.listener = listener;
+        this.identifier = identifier;
         this.announcer = new AddressAnnouncer(host);
     }
 
@@ -201,6 +206,7 @@ final class NetworkDriver {
             listener.joining(
                     endpoint.id(), Path.of(sandbox), options.isInternal(endpoint.network()));
         }
+        identifier.accept(endpoint);
         announcer.announceWhenConfigured(endpoint, sandbox);
         ObjectNode response = object().put("Err", "");
         response.putObject("InterfaceName")

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.store.StateStore;
@@ -74,8 +75,18 @@ public final class PluginService implements Service {
                         .filter(_ -> pool.range().isPresent())
                         .map(PluginSettings::driver)
                         .map(name -> new IpamDriver(name, pool, networks, requests));
+        Consumer<Endpoint> identifier =
+                monitor.isPresent() ? new EndpointIdentifier(monitor.get(), registry) : _ -> {};
         this.driver =
-                new NetworkDriver(host, target.mtu(), options, ipam, requests, registry, listener);
+                new NetworkDriver(
+                        host,
+                        target.mtu(),
+                        options,
+                        ipam,
+                        requests,
+                        registry,
+                        listener,
+                        identifier);
         this.reconciler =
                 monitor.map(one ->
                         new PluginReconciler(
