@@ -196,6 +196,12 @@ final class AllocateOperation implements PendingOperation {
         if (estate.recovery().unverified().stream().anyMatch(range::overlaps)) {
             return "all its peers to confirm this host's address ranges: see weave check";
         }
+        for (Recovery.Yielded one : YieldedRanges.inForce(estate)) {
+            if (one.ranges().stream().anyMatch(range::overlaps)) {
+                return estate.display(one.peer())
+                        + ", which allocates from this host's ranges, to become reachable";
+            }
+        }
         if (donors.isEmpty()) {
             return "an address of " + subnet() + " to become free: all are in use";
         }

@@ -13,7 +13,7 @@ final class IpamCodec {
     private static final int NAME_BITS = 48;
 
     /** The type of peers, which are written as the numbers of their names. */
-    private static final GobType<Long> NAME_TYPE = GobType.uint(NAME_BITS);
+    static final GobType<Long> NAME_TYPE = GobType.uint(NAME_BITS);
 
     private static final GobType<Long> UINT32 = GobType.uint(Integer.SIZE);
 

@@ -21,8 +21,8 @@ final class IpamReasons {
     static final String CLAIM_DENIED = "ClaimDenied";
 
     /**
-     * Warn or fail: this host started without a saved ring, and waits for a peer; a failure while
-     * it has no ring. Start or remove that peer.
+     * Warn or fail: this host waits for a peer, after a start without a saved ring or a conflict; a
+     * failure while it has no ring. Start or remove that peer.
      */
     static final String ALLOCATION_HELD = "AllocationHeld";
 

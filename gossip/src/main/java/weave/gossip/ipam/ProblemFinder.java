@@ -71,6 +71,10 @@ final class ProblemFinder {
                 .limit(LISTED_MAX)
                 .forEach(problems::add);
         hold().ifPresent(problems::add);
+        YieldedRanges.inForce(estate).stream()
+                .filter(one -> !estate.mesh().isReachable(one.peer()))
+                .limit(LISTED_MAX)
+                .forEach(one -> problems.add(yielded(one)));
         return problems;
     }
 
@@ -172,6 +176,17 @@ final class ProblemFinder {
                         "start weaved there; if a host was removed permanently, weave forget its"
                                 + " address here, and weave rmpeer its name on a host that has the"
                                 + " ring"));
+    }
+
+    private IpamProblem yielded(Recovery.Yielded held) {
+        return new IpamProblem(
+                IpamReasons.ALLOCATION_HELD,
+                false,
+                held.peer().toString(),
+                "nothing from %s is allocated: %s allocated from it, and is unreachable"
+                        .formatted(Phrases.list(held.ranges()), estate.display(held.peer())),
+                "when it is back, run weave ipam repair; if it was removed permanently, weave"
+                        + " rmpeer");
     }
 
     private List<IpamProblem> conflicts() {

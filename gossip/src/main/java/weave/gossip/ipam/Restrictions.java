@@ -39,6 +39,7 @@ final class Restrictions {
         owned.ranges().forEach(usable::add);
         contested.values().forEach(usable::removeAll);
         estate.recovery().unverified().forEach(usable::remove);
+        YieldedRanges.inForce(estate).forEach(one -> one.ranges().forEach(usable::remove));
     }
 
     boolean owns(long address) {

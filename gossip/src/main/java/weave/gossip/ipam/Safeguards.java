@@ -18,6 +18,7 @@ final class Safeguards {
     private final IpamMessenger messenger;
     private final UsageChannel channel;
     private final RangeChange rangeChange;
+    private final YieldedRanges yielded;
     private final PeerCheck check;
     private final ProblemFinder problems;
 
@@ -41,6 +42,7 @@ final class Safeguards {
         OwnUsage own = new OwnUsage(estate, firstVersion, loop::nanoTime);
         channel = new UsageChannel(allocator, estate, messenger, own, loop);
         rangeChange = new RangeChange(estate, configured);
+        yielded = new YieldedRanges(estate);
         check = new PeerCheck(allocator, estate, channel, loop, runId, this::checked);
         problems = new ProblemFinder(estate, unowned, check, rangeChange);
     }
@@ -64,12 +66,14 @@ final class Safeguards {
         if (estate.excluded().grantToExcluders()) {
             messenger.broadcastChanges(before);
         }
+        yielded.update();
         channel.publish();
     }
 
     void tick() {
         estate.others().sweep(estate.mesh()::isReachable, estate.owners());
         channel.sweep();
+        yielded.tick();
         estate.lostReservations().tick();
         problems.tick();
     }

@@ -246,6 +246,40 @@ class IpamSafeguardsTest {
         assertEquals("10.32.0.2/24", attach(one, "web").toString());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepHoldingRangesBackWhenAConflictingOwnerIsCutOff(boolean isRemoved) {
+        // The first has the lower half of its ring, and the second the upper half of that.
+        String seeds = "seed=" + TestPeer.nameOf(1) + "," + TestPeer.nameOf(2);
+        SimulatedHost one = host(seeds);
+        SimulatedHost two = host(seeds + "," + TestPeer.nameOf(3) + "," + TestPeer.nameOf(4));
+        all.forEach(host -> host.start(List.of()));
+        all.forEach(host -> attach(host, "old"));
+        two.daemon.peer().connect(one.daemon.peer());
+        loop.runSeconds(2);
+        network.cut(TestPeer.hostOf(1), TestPeer.hostOf(2));
+        loop.runSeconds(120);
+
+        Cidr disputed = Cidr.parse("10.32.0.100/24");
+        assertFalse(isGranted(one, disputed), "in the partition");
+        one.kill();
+        one.start(all);
+        assertFalse(isGranted(one, disputed), "after a restart");
+        assertEquals(two.daemon.name().toString(), only(one, "AllocationHeld").subject());
+
+        if (isRemoved) {
+            two.powerOff();
+            one.allocator().takeOver(two.daemon.name().toString());
+        } else {
+            network.mend(TestPeer.hostOf(1), TestPeer.hostOf(2));
+            loop.runSeconds(120);
+            one.allocator().repair(false);
+        }
+        loop.runSeconds(40);
+        assertEquals(List.of(), one.problems("AllocationHeld"));
+        assertTrue(isGranted(one, disputed));
+    }
+
     @Test
     void shouldBlockOnlyThatAddressWhenAClaimIsDenied() {
         List<SimulatedHost> hosts = network(2, "consensus");
@@ -426,6 +460,12 @@ class IpamSafeguardsTest {
         // Until the other hosts have saved what this has changed.
         loop.runSeconds(0.5);
         return answer.join();
+    }
+
+    private boolean isGranted(SimulatedHost host, Cidr cidr) {
+        CompletableFuture<Void> answer = host.attach("chosen", cidr);
+        assertTrue(loop.runUntil(30, answer::isDone));
+        return !answer.isCompletedExceptionally();
     }
 
     private static IpamProblem only(SimulatedHost host, String reason) {
