@@ -255,6 +255,10 @@ final class IpamHistory {
     private void drain(SimulatedHost host) {
         host.cancelPending();
         List.copyOf(host.interfaces.keySet()).forEach(host::detach);
+        // A cancelled request may have been granted: its container has an address on no interface.
+        if (host.daemon.isUp()) {
+            host.allocator().containers().stream().sorted().toList().forEach(host::detach);
+        }
     }
 
     private void toggleDisk(SimulatedHost host) {
