@@ -121,7 +121,14 @@ final class PairContestant extends Contestant {
                                         && one.reason().isEmpty()
                                         && (!isDirect || one.overlay().equals("direct")))
                 && (slot == HostAgent.INSTALLED || readDaemons())
-                && daemons.stream().noneMatch(one -> one.setting("BIG TCP").contains("waiting"));
+                && daemons.stream().noneMatch(this::isBigTcpPending);
+    }
+
+    /** A daemon decides on BIG TCP some time after its connection is established. */
+    private boolean isBigTcpPending(DaemonState daemon) {
+        String state = daemon.setting("BIG TCP");
+        boolean isUndecided = state.endsWith("starting") || state.contains("no neighbour");
+        return state.contains("waiting") || (isUndecided && slot != HostAgent.INSTALLED);
     }
 
     private static void require(Duration atMost, String otherwise, BooleanSupplier condition) {

@@ -1,7 +1,6 @@
 package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static weave.tools.hosts.BenchHost.assertNamed;
 
@@ -143,7 +142,8 @@ class WeaveBenchHostsTuningIT {
 
         assertTrue(server.output().contains("warning: --datapath=xdp attaches"), server::output);
         assertNamed(results, "xdp", "fallback", "AF_XDP runs without zero copy");
-        assertFalse(results.at("/paths/2/daemons/0/settings/BIG TCP").asText().startsWith("off"));
+        String bigTcp = results.at("/paths/2/daemons/0/settings/BIG TCP").asText();
+        assertTrue(bigTcp.startsWith("on"), bigTcp);
         results.get("figures")
                 .forEach(figure -> assertEquals(2, figure.at("/spread/count").asInt()));
         assertEquals(before, client.traces() + server.traces());
