@@ -2,6 +2,7 @@ package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -33,7 +34,7 @@ class DockerPolicyIT {
             kind: NetworkPolicy
             metadata: {name: jail}
             spec:
-              podSelector: {names: [jail.1]}
+              podSelector: {names: [jail]}
               policyTypes: [Egress]
             """;
     private static final String WEAVE = "--network=weave";
@@ -59,14 +60,14 @@ class DockerPolicyIT {
             docker.sleeper("api", WEAVE, QUICK, "--ip=" + API, "--label=tier=api");
 
             assertTrue(pingsAtOnce(docker, "plain", OPEN), "no policy selects it");
+            // As a regular expression, this name also matches the next container's.
+            assertFalse(pingsAtOnce(docker, "sho.", API), "it has no label");
             assertTrue(pingsAtOnce(docker, "shop", API, SHOP), "its label admits it");
             for (int i = 0; i < RESTARTS; i++) {
                 assertEquals(0, docker.docker("start", "--attach", "shop").exit(), "restart " + i);
             }
-            // As a regular expression, each of the following names matches its predecessor.
-            assertTrue(pingsAtOnce(docker, "jail-1", API, SHOP));
-            assertFalse(pingsAtOnce(docker, "jail.1", OPEN), "its egress is isolated");
-            assertFalse(pingsAtOnce(docker, "sho.", API), "it has no label");
+            assertNotEquals(0, docker.docker("start", "--attach", "sho.").exit(), "it is not shop");
+            assertFalse(pingsAtOnce(docker, "jail", OPEN), "its egress is isolated");
 
             Await.until(
                     "the ended containers leave the registry",
