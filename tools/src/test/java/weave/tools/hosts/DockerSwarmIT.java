@@ -195,7 +195,11 @@ class DockerSwarmIT {
     void shouldConnectToWhoeverIsAManager() {
         formSwarm();
         String node = worker.docker("info", "-f", "{{.Swarm.NodeID}}").orFail().strip();
-        assertEquals("", one.get("/status/targets"), "the only manager needs none");
+        // The manager's own address is a target until the daemon has dialled it.
+        Await.until(
+                "the only manager needs none",
+                Host.SOON,
+                () -> one.get("/status/targets").isEmpty());
         manager.docker("node", "promote", node).orFail();
         Await.until(
                 "a new one", Host.SOON, () -> one.get("/status/targets").contains(two.address()));
