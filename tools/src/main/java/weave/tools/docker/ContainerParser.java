@@ -18,7 +18,7 @@ import weave.tools.workload.RuntimeContainer;
 import weave.tools.workload.RuntimeContainer.Endpoint;
 
 /** Reads the response to {@code GET /containers/<id>/json}. */
-final class ContainerParser {
+public final class ContainerParser {
     private ContainerParser() {}
 
     /**
@@ -31,11 +31,6 @@ final class ContainerParser {
             throw new IOException("Docker's response has no container id");
         }
         String hosts = tree.path("HostsPath").asText();
-        Map<String, String> labels = new HashMap<>();
-        tree.path("Config")
-                .path("Labels")
-                .properties()
-                .forEach(label -> labels.put(label.getKey(), label.getValue().asText()));
         List<Endpoint> endpoints = new ArrayList<>();
         for (Map.Entry<String, JsonNode> one : networks(tree).properties()) {
             endpoints.add(endpoint(id, one.getKey(), one.getValue(), internalNetworks));
@@ -47,12 +42,19 @@ final class ContainerParser {
                 tree.path("Config").path("Hostname").asText(),
                 tree.path("Config").path("Domainname").asText(),
                 hosts.isEmpty() ? null : Path.of(hosts),
-                Map.copyOf(labels),
+                labelsOf(tree.path("Config")),
                 List.copyOf(endpoints),
                 endpoints.stream()
                         .flatMap(endpoint -> endpoint.addresses().stream())
                         .map(Cidr::address)
                         .toList());
+    }
+
+    /** The labels of a container's {@code Config}, or of its entry in a list of containers. */
+    public static Map<String, String> labelsOf(JsonNode owner) {
+        Map<String, String> labels = new HashMap<>();
+        owner.path("Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
+        return Map.copyOf(labels);
     }
 
     /** A container's endpoints, by the names of their networks. */

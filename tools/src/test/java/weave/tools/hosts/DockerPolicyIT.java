@@ -69,6 +69,9 @@ class DockerPolicyIT {
             assertNotEquals(0, docker.docker("start", "--attach", "sho.").exit(), "it is not shop");
             assertFalse(pingsAtOnce(docker, "jail", OPEN), "its egress is isolated");
 
+            docker.sleeper("shop-2", WEAVE, QUICK, "--label=tier=api");
+            assertTrue(host.weave("policy", "status").orFail().contains("shop-2"));
+            docker.docker("stop", "shop-2").orFail();
             Await.until(
                     "the ended containers leave the registry",
                     Host.SOON,

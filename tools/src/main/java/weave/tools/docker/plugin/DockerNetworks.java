@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
 import weave.tools.docker.DockerClient;
 
@@ -56,6 +57,13 @@ final class DockerNetworks {
                 .flatMap(found -> found.path("Containers").valueStream())
                 .filter(one -> one.path("EndpointID").asText().equals(endpoint.id()))
                 .findFirst();
+    }
+
+    /** The addresses of an endpoint that {@link #endpoints} or {@link #describe} has returned. */
+    static List<Cidr> addressesOf(JsonNode endpoint) {
+        return Stream.of("IPv4Address", "IPv6Address")
+                .flatMap(key -> DockerNetwork.cidr(endpoint.path(key).asText()).stream())
+                .toList();
     }
 
     /**

@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -14,9 +12,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import weave.core.peer.PeerName;
-import weave.gossip.ipam.Cidr;
+import weave.tools.docker.ContainerParser;
 import weave.tools.docker.DockerMonitor;
 import weave.tools.support.task.Threads;
 import weave.tools.workload.Workload.Interface;
@@ -86,16 +83,17 @@ final class EndpointIdentifier implements Consumer<Endpoint> {
         return docker.containersNamed("^/" + name + "$").stream()
                 .filter(one -> hasName(one, name))
                 .findFirst()
-                .map(one -> new Owner(one.path("Id").asText(), name, labelsOf(one), joining));
+                .map(one ->
+                        new Owner(
+                                one.path("Id").asText(),
+                                name,
+                                ContainerParser.labelsOf(one),
+                                joining));
     }
 
     private static Interface interfaceOf(JsonNode endpoint, int port) {
-        List<Cidr> addresses =
-                Stream.of("IPv4Address", "IPv6Address")
-                        .flatMap(key -> DockerNetwork.cidr(endpoint.path(key).asText()).stream())
-                        .toList();
         long mac = PeerName.parse(endpoint.path("MacAddress").asText()).value();
-        return new Interface(Source.DOCKER_JOIN, port, mac, addresses);
+        return new Interface(Source.DOCKER_JOIN, port, mac, DockerNetworks.addressesOf(endpoint));
     }
 
     private static boolean hasName(JsonNode container, String name) {
@@ -103,11 +101,5 @@ final class EndpointIdentifier implements Consumer<Endpoint> {
                 .path("Names")
                 .valueStream()
                 .anyMatch(one -> one.asText().equals("/" + name));
-    }
-
-    private static Map<String, String> labelsOf(JsonNode container) {
-        Map<String, String> labels = new HashMap<>();
-        container.path("Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
-        return labels;
     }
 }

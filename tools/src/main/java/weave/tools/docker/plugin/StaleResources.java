@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.Claims;
 import weave.kernel.link.Link;
@@ -67,8 +66,7 @@ final class StaleResources {
         if (!ports.isEmpty() || !idents.isEmpty()) {
             for (JsonNode endpoint : networks.endpoints()) {
                 ports.remove(new Endpoint("", endpoint.path("EndpointID").asText()).port());
-                Stream.of("IPv4Address", "IPv6Address")
-                        .flatMap(key -> DockerNetwork.cidr(endpoint.path(key).asText()).stream())
+                DockerNetworks.addressesOf(endpoint).stream()
                         .map(pool.twins()::inRing)
                         .forEach(address -> idents.remove(IpamDriver.ident(address)));
             }
