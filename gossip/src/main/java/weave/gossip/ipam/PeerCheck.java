@@ -177,7 +177,7 @@ final class PeerCheck {
         // Older routers leave dead owners in the ring for years; to wait would stop a migration.
         boolean isVerified = haveAllAnswered || hasWaited() && isMeshMixed();
         if (isVerified && !estate.recovery().unverified().isEmpty()) {
-            estate.recovery(Recovery.NONE.yielding(estate.recovery().yielded()));
+            estate.recovery(estate.recovery().verified());
             allocator.retry();
         }
         if (estate.gate().isChecking() && (haveAllAnswered || hasWaited())) {

@@ -76,6 +76,11 @@ record Recovery(
         return new Recovery(mustHearAll, unverified, true, yielded);
     }
 
+    /** After all peers have answered. That does not settle a conflict over yielded ranges. */
+    Recovery verified() {
+        return NONE.yielding(yielded);
+    }
+
     Recovery yielding(List<Yielded> ranges) {
         return new Recovery(mustHearAll, unverified, isJoining, ranges);
     }

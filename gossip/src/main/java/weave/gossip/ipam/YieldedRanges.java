@@ -33,6 +33,9 @@ final class YieldedRanges {
 
     /** Called after every event. */
     void update() {
+        if (estate.recovery().yielded().isEmpty() && estate.restrictions().contested().isEmpty()) {
+            return;
+        }
         List<Yielded> all = new ArrayList<>(estate.recovery().yielded());
         all.removeIf(one -> isInContact(one.peer()) || !estate.owners().contains(one.peer()));
         estate.restrictions()
