@@ -29,9 +29,11 @@ enum CloseCause {
     String describe(String reason, boolean isInHandshake, String doubt) {
         String when = isInHandshake ? " during handshake: " : ": ";
         String question = this == PASSWORD ? doubt : "";
-        return this == JOIN
-                ? "connection of a joining host ended: " + reason
-                : "connection shutting down due to error" + when + question + reason;
+        return switch (this) {
+            case JOIN -> "connection of a joining host ended: " + reason;
+            case HANDOVER -> "connection closed: " + reason;
+            default -> "connection shutting down due to error" + when + question + reason;
+        };
     }
 
     /** Whether another password or certificate may change the outcome. */
