@@ -1,6 +1,7 @@
 package weave.tools.datapath;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.findings.Finding;
@@ -22,16 +23,21 @@ public record EspService(EspFirewall firewall, Supplier<String> obstacle) implem
 
     @Override
     public List<Finding> findings() {
-        if (firewall.trouble().isPresent() || obstacle.get().isEmpty()) {
-            return firewall.trouble().stream().map(EspService::rulesMissing).toList();
+        Optional<String> trouble = firewall.trouble();
+        if (trouble.isPresent()) {
+            return List.of(rulesMissing(trouble.get()));
         }
-        return List.of(
-                Finding.warn(
-                        Reasons.ESP_UNAVAILABLE,
-                        "esp",
-                        SLEEVE + " instead of the fast datapath: " + obstacle.get(),
-                        "provide the kernel module esp4 and iptables or nft, then restart weaved;"
-                                + " or set --datapath=sleeve"));
+        String cause = obstacle.get();
+        return cause.isEmpty() ? List.of() : List.of(unavailable(cause));
+    }
+
+    private static Finding unavailable(String cause) {
+        return Finding.warn(
+                Reasons.ESP_UNAVAILABLE,
+                "esp",
+                SLEEVE + " instead of the fast datapath: " + cause,
+                "provide the kernel module esp4 and iptables or nft, then restart weaved;"
+                        + " or set --datapath=sleeve");
     }
 
     private static Finding rulesMissing(String trouble) {
