@@ -120,15 +120,8 @@ final class PairContestant extends Contestant {
                                 one != null
                                         && one.reason().isEmpty()
                                         && (!isDirect || one.overlay().equals("direct")))
-                && (slot == HostAgent.INSTALLED || readDaemons())
-                && daemons.stream().noneMatch(this::isBigTcpPending);
-    }
-
-    /** A daemon decides on BIG TCP some time after its connection is established. */
-    private boolean isBigTcpPending(DaemonState daemon) {
-        String state = daemon.setting("BIG TCP");
-        boolean isUndecided = state.endsWith("starting") || state.contains("no neighbour");
-        return state.contains("waiting") || (isUndecided && slot != HostAgent.INSTALLED);
+                && readDaemons()
+                && daemons.stream().noneMatch(DaemonState::bigTcpPending);
     }
 
     private static void require(Duration atMost, String otherwise, BooleanSupplier condition) {

@@ -35,7 +35,8 @@ class DiagnosisTest {
 
     private List<Kind> diagnose(Connection connection, double one, double eight, Usage usage) {
         String datapath = connection == SLEEVE ? "sleeve" : "vxlan";
-        DaemonState daemon = new DaemonState("", "", datapath, false, 6783, 1376, "", Map.of());
+        DaemonState daemon =
+                new DaemonState("", "", datapath, false, 6783, 1376, "", false, Map.of());
         List<Figure> figures = new ArrayList<>();
         figures.add(Samples.figure("link", "tcp", linkRate));
         figures.add(Samples.figure("link", "tcp-8", linkRate));

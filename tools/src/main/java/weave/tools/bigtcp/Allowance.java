@@ -18,8 +18,17 @@ record Allowance(GsoSizes sizes, Optional<PeerName> peer, String obstacle) {
     /** IPv6 and TCP with all options, so that the number of segments is not underestimated. */
     private static final int HEADERS_MAX = 100;
 
+    static final Allowance STARTING = none("starting");
+
+    static final Allowance NO_NEIGHBOUR = none("no neighbour is connected");
+
     static Allowance none(String obstacle) {
         return new Allowance(GsoSizes.DEFAULT, Optional.empty(), obstacle);
+    }
+
+    /** Whether no path has been judged yet. */
+    boolean isUnknown() {
+        return equals(STARTING) || equals(NO_NEIGHBOUR);
     }
 
     /**

@@ -48,8 +48,7 @@ public final class BigTcpService implements Service {
                     .failsWith("cannot set the GSO limits for BIG TCP");
     private Cancellable subscription = () -> {};
     private volatile Outcome outcome =
-            new Outcome(
-                    GsoSizes.DEFAULT, Allowance.none("starting"), false, true, Optional.empty());
+            new Outcome(GsoSizes.DEFAULT, Allowance.STARTING, false, true, Optional.empty());
 
     /**
      * @param names gives a peer's name for status; called on the control loop
@@ -128,17 +127,20 @@ public final class BigTcpService implements Service {
                 + allowance.obstacle();
     }
 
-    /** Only where the operator has asked for BIG TCP, by the flag or by an uplink's limits. */
     @Override
     public Report addTo(Report report) {
-        Outcome now = outcome;
-        boolean isWanted = mode == Mode.ON || now.isUplinkRaised() || now.sizes().isRaised();
-        return isWanted ? report.with(section()) : report;
+        return report.with(section());
     }
 
     private BigTcpReport section() {
         Outcome now = outcome;
-        return new BigTcpReport(describe(now, names), now.sizes().ipv4(), now.sizes().ipv6());
+        boolean isWanted = mode == Mode.ON || now.isUplinkRaised() || now.sizes().isRaised();
+        return new BigTcpReport(
+                describe(now, names),
+                now.sizes().ipv4(),
+                now.sizes().ipv6(),
+                now.isPending(),
+                isWanted);
     }
 
     @Override

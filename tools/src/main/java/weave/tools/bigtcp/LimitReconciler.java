@@ -46,7 +46,12 @@ final class LimitReconciler implements AutoCloseable {
             Allowance allowance,
             boolean isUplinkRaised,
             boolean isComplete,
-            Optional<Duration> next) {}
+            Optional<Duration> next) {
+        /** Whether the limits are about to be raised, or may be once a neighbour connects. */
+        boolean isPending() {
+            return !sizes.isRaised() && (allowance.sizes().isRaised() || allowance.isUnknown());
+        }
+    }
 
     private final Mode mode;
     private final NodeConfig node;
@@ -86,8 +91,7 @@ final class LimitReconciler implements AutoCloseable {
             // As after a restart: the containers keep their limits until a neighbour decides.
             GsoSizes kept = hysteresis.current();
             boolean isComplete = apply(host, kept, raised.host());
-            return new Outcome(
-                    kept, Allowance.none("no neighbour is connected"), false, isComplete, graceEnd);
+            return new Outcome(kept, Allowance.NO_NEIGHBOUR, false, isComplete, graceEnd);
         }
         return follow(host, paths, graceEnd, nowNanos);
     }

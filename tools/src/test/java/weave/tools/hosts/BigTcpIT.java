@@ -86,6 +86,23 @@ class BigTcpIT {
     }
 
     @Test
+    void shouldReportAPendingDecisionWhenNoNeighbourIsConnected() {
+        plug(Lab.Stack.IPV4);
+        one.start();
+        awaitStatus(one, "no neighbour is connected");
+        assertTrue(isPending(one));
+
+        two.start("--peers=" + one.address());
+
+        Await.until("a decision on BIG TCP", Host.SOON, () -> !isPending(one));
+        assertFalse(one.get("/status").contains("big-tcp"), "nothing has asked for it");
+    }
+
+    private static boolean isPending(Host host) {
+        return host.get("/report").contains("\"Pending\": true");
+    }
+
+    @Test
     void shouldRouteCountCaptureAndFilterBigPacketsWhenRoutingDirectly() throws Exception {
         plug(Lab.Stack.IPV4);
         Path policy = lab.folder().resolve("policy.yaml");

@@ -10,6 +10,7 @@ import java.util.Map;
  * @param name its peer name
  * @param datapath vxlan, odp, xdp or sleeve
  * @param range of IPAM; empty without
+ * @param bigTcpPending whether it has yet to decide on BIG TCP; an older agent omits it
  * @param settings lines of {@code weave status dataplane}
  */
 public record DaemonState(
@@ -20,7 +21,12 @@ public record DaemonState(
         int port,
         int mtu,
         String range,
+        Boolean bigTcpPending,
         Map<String, String> settings) {
+    public DaemonState {
+        bigTcpPending = Boolean.TRUE.equals(bigTcpPending);
+    }
+
     static DaemonState of(JsonNode report, int mtu) {
         JsonNode router = report.path("Router");
         JsonNode overlays = router.path("OverlayDiagnostics");
@@ -40,6 +46,7 @@ public record DaemonState(
                 router.path("Port").asInt(),
                 mtu,
                 report.path("IPAM").path("Range").asText(),
+                report.path("BigTCP").path("Pending").asBoolean(),
                 settings);
     }
 
