@@ -171,6 +171,24 @@ class MembersIT {
 
     @Soak
     @Test
+    void shouldWarnWhenAPasswordConnectsMembersOfTwoNetworks() {
+        Host one = lab.host("one");
+        Host two = lab.host("two");
+        lab.cable(one, two);
+        for (Host host : List.of(one, two)) {
+            host.start(PASSWORD);
+            invite(host);
+        }
+
+        two.weave("connect", one.address()).orFail();
+
+        awaitStatus(one, "two is a member of another network");
+        awaitStatus(two, "one is a member of another network");
+        assertFound("PeerOfAnotherNetwork", one.get("/report"));
+    }
+
+    @Soak
+    @Test
     void shouldRefuseToFoundWhenUnencryptedPeersWouldBeCutOff() {
         Host one = lab.host("one");
         Host two = lab.host("two");
