@@ -16,7 +16,7 @@ import weave.bench.goals.Selection;
         sortOptions = false,
         description =
                 "Measure weaved against its performance targets and their references, and print a"
-                        + " Markdown table. Requires root; the default run takes about 45 minutes.",
+                        + " Markdown table. Requires root; the default run takes about 50 minutes.",
         optionListHeading = "%n",
         footer = {
             "",
