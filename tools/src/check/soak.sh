@@ -8,7 +8,8 @@ WITH_SOAK=-Dexcluded.tests=kernel-lab
 declare -A RELEASES=([first]=6a4af6f9 [latest]=73db4075)
 
 run_soak() {
-    local part
+    # Tests have their own timeouts. This one, for a whole JVM or guest, must also suit a slow CPU.
+    local part run_seconds=$((4 * 3600))
     stage "compiler"
     maven -T 1C test-compile "${arguments[@]}" || return
     stage "distribution"
@@ -33,9 +34,8 @@ soak_timing() {
         && serial_tests "$WITH_SOAK" "-Dalone.tests=$tags" -Dsurefire.reportNameSuffix=timing
 }
 
-# The test may take three hours, and Maven would end its JVM after one.
 soak_history() {
-    serial_tests "$WITH_SOAK" '-Dalone.tests=soak&history' -Dfailsafe.timeout=11400 -Dsurefire.reportNameSuffix=history
+    serial_tests "$WITH_SOAK" '-Dalone.tests=soak&history' -Dsurefire.reportNameSuffix=history
 }
 
 soak_boundary() {
@@ -43,13 +43,12 @@ soak_boundary() {
     kernel_tests --kernel process --tests weave.tools.hosts.BoundaryKernelIT
 }
 
-# Together its tests take longer than the hour after which Maven would end their JVM.
 soak_equivalence() {
-    serial_tests "$WITH_SOAK" '-Dalone.tests=soak&equivalence' -Dfailsafe.timeout=9000 -Dsurefire.reportNameSuffix=equivalence
+    serial_tests "$WITH_SOAK" '-Dalone.tests=soak&equivalence' -Dsurefire.reportNameSuffix=equivalence
 }
 
 soak_policy() {
-    serial_tests "$WITH_SOAK" '-Dalone.tests=soak&policy' -Dfailsafe.timeout=7200 -Dsurefire.reportNameSuffix=policy
+    serial_tests "$WITH_SOAK" '-Dalone.tests=soak&policy' -Dsurefire.reportNameSuffix=policy
 }
 
 soak_chart() { serial_tests "$WITH_SOAK" '-Dalone.tests=soak&chart' -Dsurefire.reportNameSuffix=chart; }

@@ -21,7 +21,7 @@ maven() {
 # one's. A JVM that hangs is ended long after it should have finished.
 run_tests() {
     maven "${COMPILED[@]}" "${READ_ONLY[@]}" -Dmaven.test.failure.ignore=true \
-        -Dsurefire.timeout=1800 -Dfailsafe.timeout=3600 "-Dtest.cpu.file=$work/cpu" \
+        "-Dsurefire.timeout=${run_seconds:-1800}" "-Dfailsafe.timeout=${run_seconds:-3600}" "-Dtest.cpu.file=$work/cpu" \
         "-Dsurefire.excludesFile=${excluded_units:-$work/excluded}" "-Dfailsafe.excludesFile=$work/excluded" \
         -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
         test-compile "$@" "${arguments[@]}"
@@ -89,7 +89,8 @@ build_distribution() {
 # kernel_tests ARGUMENT...: those of tools/kernel-lab that select a kernel and tests.
 # One CPU: two emulated ones spend much of their time waiting for each other.
 kernel_tests() {
-    "$top/tools/kernel-lab" --no-build --cpus 1 --timeout 2400 "$@" || complain "tools/kernel-lab $* failed"
+    "$top/tools/kernel-lab" --no-build --cpus 1 --timeout "${run_seconds:-2400}" "$@" \
+        || complain "tools/kernel-lab $* failed"
 }
 
 # omit TAG ANNOTATION REASON: leaves tests out, and names their classes in the summary.
