@@ -138,8 +138,16 @@ final class FrameSender {
     /** Sets the VLAN of the frames: no tag or one. To be called while egress stands still. */
     void vlan(List<VlanTag> tags) {
         assert tags.size() <= 1 : tags;
-        checksumsLeft = umem.hasMetadata() && tags.isEmpty();
         headers.vlan(tags);
+    }
+
+    /**
+     * Sets whether the kernel is asked for checksums. To be called while egress stands still.
+     *
+     * @param isOn has no effect if the memory has no metadata
+     */
+    void offloadChecksums(boolean isOn) {
+        checksumsLeft = isOn && umem.hasMetadata();
     }
 
     /** Sets the UDP source port of the datagrams that follow. */

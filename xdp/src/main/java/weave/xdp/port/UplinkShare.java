@@ -208,7 +208,7 @@ public final class UplinkShare implements Uplink {
         }
         sending = null;
         if (target != null) {
-            target.reopen(null, config.vlan());
+            target.reopen(null, config);
         }
     }
 
@@ -268,7 +268,7 @@ public final class UplinkShare implements Uplink {
                         kernel,
                         nextHops,
                         config.port());
-        target.reopen(sending, config.vlan());
+        target.reopen(sending, config);
         return target;
     }
 

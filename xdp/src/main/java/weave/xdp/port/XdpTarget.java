@@ -1,6 +1,5 @@
 package weave.xdp.port;
 
-import java.util.List;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import weave.core.frame.FrameMemory;
@@ -12,7 +11,6 @@ import weave.core.udp.NextHops.NextHop;
 import weave.core.udp.SendBlock;
 import weave.core.udp.SendPath;
 import weave.core.udp.UdpAddress;
-import weave.xdp.program.VlanTag;
 import weave.xdp.socket.FramePool;
 import weave.xdp.socket.Umem;
 import weave.xdp.socket.XdpSocket;
@@ -86,9 +84,11 @@ public final class XdpTarget implements DatagramTarget {
      *
      * @param other {@code null} to send everything by the kernel's sockets
      */
-    void reopen(XdpSocket other, List<VlanTag> vlan) {
+    void reopen(XdpSocket other, XdpUplinkConfig config) {
         frames.reopen(other);
-        frames.vlan(vlan);
+        frames.vlan(config.vlan());
+        // The memory keeps its metadata when the mode or the NICs change.
+        frames.offloadChecksums(config.metadata() && config.vlan().isEmpty());
     }
 
     /** Changes over to the socket of another NIC. To be called while egress stands still. */

@@ -123,7 +123,7 @@ public final class Umem implements AutoCloseable {
         return null;
     }
 
-    /** Whether the kernel accepts memory with metadata, and so completes checksums in copy mode. */
+    /** Whether the kernel accepts memory with metadata. It may still ignore the metadata. */
     public static boolean acceptsMetadata() {
         CallState state = new CallState();
         int type = SocketConstants.SOCK_RAW | SocketConstants.SOCK_CLOEXEC;

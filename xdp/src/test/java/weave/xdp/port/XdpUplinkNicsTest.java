@@ -36,6 +36,7 @@ import weave.xdp.program.PacketOutcome;
 import weave.xdp.program.VlanTag;
 import weave.xdp.program.XdpMode;
 import weave.xdp.socket.CopyMode;
+import weave.xdp.socket.Umem;
 
 /** Uplinks of two NICs, with a VLAN, and with queues that are added; on two veth pairs. */
 @Privileged
@@ -55,6 +56,7 @@ class XdpUplinkNicsTest {
     private final Deque<AutoCloseable> opened = new ArrayDeque<>(List.of(left, right));
     private XdpUplink sender;
     private XdpTarget target;
+    private boolean hasMetadata;
 
     XdpUplinkNicsTest() {
         String queues = " numrxqueues " + QUEUES + " numtxqueues " + QUEUES;
@@ -103,6 +105,25 @@ class XdpUplinkNicsTest {
         XdpUplink receiver = openReceiver(config(right, QUEUES, VLAN));
         send();
         awaitOutcome(receiver, PacketOutcome.TO_OTHER_ADDRESS);
+    }
+
+    @Test
+    void shouldComputeChecksumsItselfWhenItIsReopenedWithoutMetadata() throws Exception {
+        XdpUplink receiver = openReceiver(config(right, QUEUES, List.of()));
+        hasMetadata = Umem.acceptsMetadata();
+        openSender(List.of());
+        hasMetadata = false;
+        left.call(() -> {
+            sender.reopen(config(left, QUEUES, List.of()));
+            return null;
+        });
+
+        send();
+
+        Await.until("a datagram", LONG, () -> receive(receiver) == 1);
+        assertEquals(1, target.count(Departure.FRAME));
+        // A veth pair delivers a checksum that was left to the kernel incomplete.
+        assertEquals(1, receiver.count(Arrival.DATAGRAM));
     }
 
     @Test
@@ -244,7 +265,7 @@ class XdpUplinkNicsTest {
         return uplink;
     }
 
-    private static XdpUplinkConfig config(NetworkNamespace host, int queues, List<VlanTag> vlan) {
+    private XdpUplinkConfig config(NetworkNamespace host, int queues, List<VlanTag> vlan) {
         List<XdpNic> nics =
                 List.of(
                         new XdpNic("eth0", index(host, "eth0"), queues, QUEUES, 0),
@@ -260,7 +281,7 @@ class XdpUplinkNicsTest {
                 false,
                 XdpMode.DRIVER,
                 CopyMode.COPY,
-                false,
+                hasMetadata,
                 false,
                 false,
                 64,

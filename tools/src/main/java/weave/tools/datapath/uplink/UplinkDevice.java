@@ -148,6 +148,11 @@ public final class UplinkDevice {
         return stack.nics().stream().allMatch(UplinkNic::isCard);
     }
 
+    /** Whether frames that ask the kernel for a checksum may leave one of its NICs without it. */
+    boolean mayIgnoreTxMetadata() {
+        return stack.nics().stream().anyMatch(UplinkNic::mayIgnoreTxMetadata);
+    }
+
     /**
      * Why AF_XDP cannot be used; empty if it can. Generic mode, if the operator forces it, works on
      * a stacked device itself.

@@ -34,7 +34,7 @@ record UplinkNic(Link link, XdpNic xdp, boolean isActive, boolean isCard, boolea
                         details.queuesMax(),
                         Ethtool.receiveRingSize(link.name())),
                 link.hasCarrier() && !details.isStandby(),
-                isCard(folder),
+                deviceProperty(folder, "subsystem").equals("pci"),
                 isBelowVlan && Ethtool.stripsVlanTags(link.name()));
     }
 
@@ -47,12 +47,20 @@ record UplinkNic(Link link, XdpNic xdp, boolean isActive, boolean isCard, boolea
         }
     }
 
-    private static boolean isCard(Path folder) {
+    /**
+     * For virtio-net, AF_XDP builds socket buffers from pages, and Linux 6.12 skips the metadata
+     * there. No interface reports that, so the driver's name decides.
+     */
+    boolean mayIgnoreTxMetadata() {
+        return deviceProperty(SYSTEM.resolve(link.name()), "driver").equals("virtio_net");
+    }
+
+    /** The name that a symbolic link of the device points to; empty for a virtual device. */
+    private static String deviceProperty(Path folder, String name) {
         try {
-            Path bus = folder.resolve("device/subsystem").toRealPath();
-            return bus.getFileName().toString().equals("pci");
+            return folder.resolve("device").resolve(name).toRealPath().getFileName().toString();
         } catch (IOException virtual) {
-            return false;
+            return "";
         }
     }
 }

@@ -131,7 +131,7 @@ final class UplinkOpener {
                 mode.program,
                 mode.copying,
                 // With zero copy only the driver could complete checksums, and none proves that.
-                mode == UplinkMode.COPY && Umem.acceptsMetadata(),
+                mode == UplinkMode.COPY && !device.mayIgnoreTxMetadata() && Umem.acceptsMetadata(),
                 tuning.hugePages(),
                 tuning.busyPollMicros() > 0 && tuning.idle() != IdleMode.BLOCK,
                 tuning.receiveBatch(),
