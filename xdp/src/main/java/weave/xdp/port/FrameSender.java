@@ -75,15 +75,13 @@ final class FrameSender {
 
     /**
      * @param socket opened with {@code needsWakeup}
-     * @param umem if it has {@link Umem#hasMetadata metadata}, the kernel or the network card
-     *     computes checksums
+     * @param umem needs {@link Umem#hasMetadata metadata} for the checksum offload
      */
     FrameSender(XdpSocket socket, Umem umem, FramePool pool, int sourcePort) {
         this.umem = umem;
         this.pool = pool;
         buffer = umem.memory().buffer();
         headers = new OuterHeaders(buffer, sourcePort);
-        checksumsLeft = umem.hasMetadata();
         reopen(socket);
     }
 

@@ -46,8 +46,7 @@ public final class XdpTarget implements DatagramTarget {
 
     /**
      * @param socket a socket by which nobody else sends, opened with {@code needsWakeup}
-     * @param umem if it has {@link Umem#hasMetadata metadata}, the kernel or the network card
-     *     computes checksums
+     * @param umem needs {@link Umem#hasMetadata metadata} for the checksum offload
      * @param pool the pool of the thread that sends
      * @param blockLength the length in bytes of the block for datagrams that do not fit into a
      *     frame

@@ -17,8 +17,16 @@ import weave.xdp.port.XdpNic;
  * @param isActive whether it has a carrier and is no standby member of a bond
  * @param isCard whether it is on the PCI bus, and no virtual device
  * @param hidesVlan whether it strips the tags of the uplink's VLAN before XDP programs see them
+ * @param mayIgnoreTxMetadata whether its driver is virtio-net, for which AF_XDP builds socket
+ *     buffers from pages. Linux 6.12 skips the metadata there, and no interface reports that.
  */
-record UplinkNic(Link link, XdpNic xdp, boolean isActive, boolean isCard, boolean hidesVlan) {
+record UplinkNic(
+        Link link,
+        XdpNic xdp,
+        boolean isActive,
+        boolean isCard,
+        boolean hidesVlan,
+        boolean mayIgnoreTxMetadata) {
     /** What netlink does not report is read from here. */
     static final Path SYSTEM = Path.of("/sys/class/net");
 
@@ -35,7 +43,8 @@ record UplinkNic(Link link, XdpNic xdp, boolean isActive, boolean isCard, boolea
                         Ethtool.receiveRingSize(link.name())),
                 link.hasCarrier() && !details.isStandby(),
                 deviceProperty(folder, "subsystem").equals("pci"),
-                isBelowVlan && Ethtool.stripsVlanTags(link.name()));
+                isBelowVlan && Ethtool.stripsVlanTags(link.name()),
+                deviceProperty(folder, "driver").equals("virtio_net"));
     }
 
     private static int queues(Path folder) {
@@ -45,14 +54,6 @@ record UplinkNic(Link link, XdpNic xdp, boolean isActive, boolean isCard, boolea
         } catch (IOException | UncheckedIOException e) {
             return 1;
         }
-    }
-
-    /**
-     * For virtio-net, AF_XDP builds socket buffers from pages, and Linux 6.12 skips the metadata
-     * there. No interface reports that, so the driver's name decides.
-     */
-    boolean mayIgnoreTxMetadata() {
-        return deviceProperty(SYSTEM.resolve(link.name()), "driver").equals("virtio_net");
     }
 
     /** The name that a symbolic link of the device points to; empty for a virtual device. */

@@ -77,7 +77,7 @@ class HostUplinkTest {
             return links.byName(name)
                     .map(link -> {
                         XdpNic xdp = new XdpNic(name, link.index(), 1, 1, 0);
-                        UplinkNic nic = new UplinkNic(link, xdp, true, false, false);
+                        UplinkNic nic = new UplinkNic(link, xdp, true, false, false, false);
                         return new UplinkDevice(
                                 link, new DeviceStack(List.of(), 0, List.of(nic), ""));
                     });
