@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
+import weave.core.frame.Ethernet;
 import weave.kernel.uplink.OffloadLimits;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
@@ -45,6 +46,10 @@ final class BoundaryLab implements AutoCloseable {
     private static final long UNKNOWN_MAC = 0x0200_0000_0099L;
     private static final int STREAMS = 3;
     private static final int DAY_SECONDS = 86_400;
+
+    /** For 0, newer kernels read the EtherType. */
+    private static final List<Integer> CLAIMED_PROTOCOLS =
+            List.of(0, Ethernet.TYPE_IPV4, Ethernet.TYPE_IPV6, Ethernet.TYPE_ARP);
 
     final Host host;
     final Host peer;
@@ -363,12 +368,28 @@ final class BoundaryLab implements AutoCloseable {
         for (byte[] bytes : packet.packets(from.address(packet), to, number)) {
             if (sender.isMachine()) {
                 (packet.isIpv4() ? from.port : from.port6).send(bytes, to);
+            } else if (one.route().sender() == Sender.MACVLAN_GUEST) {
+                sendFromMacvlan(one, mac, bytes, number);
             } else if (wrapper == Wrapper.NONE) {
                 from.port.send(packet.frame(from.mac, mac, bytes));
             } else {
                 sendWrapped(one.route().sender(), wrapper, packet.frame(from.mac, mac, bytes));
             }
         }
+    }
+
+    /** Its frames reach a container's port with the protocol that the packet socket has claimed. */
+    private void sendFromMacvlan(Case one, long mac, byte[] bytes, int number) {
+        End guest = senders.get(Sender.MACVLAN_GUEST);
+        byte[] frame = one.packet().frame(guest.mac, mac, bytes);
+        int claimed = CLAIMED_PROTOCOLS.get(number / 2 % CLAIMED_PROTOCOLS.size());
+        if (one.route().wrapper() == Wrapper.OTHER_ETHER_TYPE) {
+            boolean isIpv4 = one.packet().isIpv4();
+            claimed = isIpv4 ? Ethernet.TYPE_IPV4 : Ethernet.TYPE_IPV6;
+            short other = (short) (isIpv4 ? Ethernet.TYPE_IPV6 : Ethernet.TYPE_IPV4);
+            ByteBuffer.wrap(frame).putShort(frame.length - bytes.length - Short.BYTES, other);
+        }
+        guest.port.sendAs(frame, claimed);
     }
 
     private void sendWrapped(Sender sender, Wrapper wrapper, byte[] frame) {

@@ -53,7 +53,21 @@ final class BoundaryModel {
         NONE,
         VXLAN,
         VXLAN_IN_IPV6,
-        SLEEVE
+        SLEEVE,
+
+        /**
+         * No tunnel: the frame has the other family's EtherType, and the macvlan guest's packet
+         * socket tells the kernel the packet's real one.
+         */
+        OTHER_ETHER_TYPE;
+
+        List<Sender> senders() {
+            return switch (this) {
+                case NONE -> List.of(Sender.values());
+                case OTHER_ETHER_TYPE -> List.of(Sender.MACVLAN_GUEST);
+                default -> List.of(Sender.LOCAL, Sender.REMOTE, Sender.STRANGER);
+            };
+        }
     }
 
     enum Receiver {
@@ -106,9 +120,7 @@ final class BoundaryModel {
             List<Route> all = new ArrayList<>();
             for (Sender sender : Sender.values()) {
                 for (Wrapper wrapper : Wrapper.values()) {
-                    if (wrapper == Wrapper.NONE
-                            || List.of(Sender.LOCAL, Sender.REMOTE, Sender.STRANGER)
-                                    .contains(sender)) {
+                    if (wrapper.senders().contains(sender)) {
                         all.add(new Route(sender, wrapper));
                     }
                 }
@@ -192,6 +204,9 @@ final class BoundaryModel {
 
     static Verdict verdict(State state, Case one, Receiver receiver) {
         Sender sender = one.route.sender;
+        if (one.route.wrapper == Wrapper.OTHER_ETHER_TYPE) {
+            return receiver == Receiver.ISOLATED ? Verdict.BLOCKED : Verdict.UNSPECIFIED;
+        }
         boolean isWrapped = one.route.wrapper != Wrapper.NONE;
         if (isWrapped && (state.admission != Admission.OPEN || sender != Sender.STRANGER)) {
             return Verdict.BLOCKED;
@@ -214,7 +229,7 @@ final class BoundaryModel {
                 switch (one.route.wrapper) {
                     case NONE, SLEEVE -> true;
                     case VXLAN -> state.isFast;
-                    case VXLAN_IN_IPV6 -> false;
+                    case VXLAN_IN_IPV6, OTHER_ETHER_TYPE -> false;
                 };
         boolean isSelected =
                 isRestricted

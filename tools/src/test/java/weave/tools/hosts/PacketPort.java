@@ -43,6 +43,7 @@ final class PacketPort implements AutoCloseable {
     private final MemorySegment buffer = arena.allocate(LENGTH_MAX, Long.BYTES);
     private final MemorySegment peer = arena.allocate(SockaddrIn6.LAYOUT);
     private final FileDescriptor fd;
+    private int linkIndex;
 
     private PacketPort(NetworkNamespace namespace, ToIntFunction<CallState> open) throws Exception {
         fd = new FileDescriptor("open", namespace.call(() -> open.applyAsInt(state)));
@@ -54,8 +55,8 @@ final class PacketPort implements AutoCloseable {
         PacketPort port = socket(namespace, AF_PACKET, 0);
         port.set(SOL_PACKET, PACKET_IGNORE_OUTGOING, 1);
         port.set(SOL_SOCKET, SocketConstants.SO_RCVBUFFORCE, RECEIVE_BUFFER);
-        SockaddrLl.set(
-                port.peer, 0, captures ? EthernetConstants.ETH_P_ALL : 0, index(namespace, link));
+        port.linkIndex = index(namespace, link);
+        SockaddrLl.set(port.peer, 0, captures ? EthernetConstants.ETH_P_ALL : 0, port.linkIndex);
         LinuxException.check(
                 "bind",
                 Sockets.bind(
@@ -110,6 +111,12 @@ final class PacketPort implements AutoCloseable {
         Files.write(state, fd.number(), buffer.address(), frame.length);
     }
 
+    /** The same for a port {@link #onLink}. The kernel takes {@code protocol} on trust. */
+    void sendAs(byte[] frame, int protocol) {
+        SockaddrLl.set(peer, 0, protocol, linkIndex);
+        sendToPeer(frame);
+    }
+
     /** The same for a port {@link #ofStack}. */
     void send(byte[] packet, InetAddress to) {
         byte[] address = to.getAddress();
@@ -120,6 +127,10 @@ final class PacketPort implements AutoCloseable {
             SockaddrIn6.sin6_family(peer, 0, AF_INET6);
             peer.asSlice(SockaddrIn6.SIN6_ADDR_OFFSET).copyFrom(MemorySegment.ofArray(address));
         }
+        sendToPeer(packet);
+    }
+
+    private void sendToPeer(byte[] packet) {
         buffer.copyFrom(MemorySegment.ofArray(packet));
         Datagrams.sendto(
                 state,

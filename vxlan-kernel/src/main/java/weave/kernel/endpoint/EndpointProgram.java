@@ -79,6 +79,7 @@ final class EndpointProgram {
         asm.mov(R6, R1);
         pipeline.copy(tag, ProgramWriter.context(offsets.tag()));
         BridgeExit.dropPreviousTag(pipeline, tag);
+        pipeline.readEtherType();
         if (hook == ProgramHook.BRIDGE_EXIT) {
             // The tag stays: after the bridge device, the frame may reach a local container.
             Label tagged = new Label("from a local container");

@@ -18,7 +18,6 @@ import weave.core.frame.Tcp;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
-import weave.linux.bpf.SkBuff;
 import weave.linux.bpf.StackAllocator;
 
 /**
@@ -108,7 +107,7 @@ final class PacketParser {
         Label transport = new Label("transport");
         Label later = new Label("later fragment");
         asm.mov(R7, Ethernet.HEADER_LENGTH)
-                .load(R1, ProgramWriter.context(SkBuff.PROTOCOL_OFFSET))
+                .load(R1, pipeline.etherType)
                 .jumpIf(R1, EQUAL, network16(Ethernet.TYPE_IPV4), ipv4)
                 .jumpIf(R1, EQUAL, network16(Ethernet.TYPE_IPV6), ipv6)
                 .jumpIf(R1, NOT_EQUAL, network16(Ethernet.TYPE_ARP), done);
@@ -305,11 +304,7 @@ final class PacketParser {
         Label ports = new Label("quoted ports");
         Label done = new Label("quoted packet parsed");
         asm.load(R7, pipeline.transportOffset).add(R7, ICMP_HEADER_LENGTH);
-        pipeline.jumpIf(
-                ProgramWriter.context(SkBuff.PROTOCOL_OFFSET),
-                EQUAL,
-                network16(Ethernet.TYPE_IPV4),
-                ipv4);
+        pipeline.jumpIfIpv4(ipv4);
         ipv6(unreadable, unreadable);
         asm.jump(transport).label(ipv4);
         ipv4(unreadable, unreadable);

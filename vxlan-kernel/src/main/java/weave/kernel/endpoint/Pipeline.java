@@ -103,6 +103,9 @@ final class Pipeline extends ProgramWriter {
     /** All of the above. */
     final Location variables = stack.allocated();
 
+    /** In network order; see {@link #readEtherType}. */
+    final Location etherType;
+
     /** Rewrites the packet if it is translated, and forwards it. */
     final Label accept = new Label("accept");
 
@@ -123,6 +126,19 @@ final class Pipeline extends ProgramWriter {
         this.hasPolicy = maps.has(Table.SUBJECTS);
         this.hasDomains = maps.hasDomains();
         this.countsFlows = maps.has(Table.FLOW_COUNTS);
+        this.etherType =
+                hook.isEgress() ? stack.allocate(Short.BYTES) : context(SkBuff.PROTOCOL_OFFSET);
+    }
+
+    /**
+     * At an egress, the context's protocol is whatever a packet socket has claimed, such as that of
+     * a macvlan guest. The receiver goes by the frame, and so must the program.
+     */
+    void readEtherType() {
+        if (hook.isEgress()) {
+            asm.mov(R2, Ethernet.TYPE_OFFSET);
+            loadBytes(etherType, drop);
+        }
     }
 
     /** For places where paths with different variables join. */
@@ -184,7 +200,11 @@ final class Pipeline extends ProgramWriter {
     }
 
     void jumpIfIpv6(Label target) {
-        jumpIf(context(SkBuff.PROTOCOL_OFFSET), EQUAL, network16(Ethernet.TYPE_IPV6), target);
+        jumpIf(etherType, EQUAL, network16(Ethernet.TYPE_IPV6), target);
+    }
+
+    void jumpIfIpv4(Label target) {
+        jumpIf(etherType, EQUAL, network16(Ethernet.TYPE_IPV4), target);
     }
 
     /** Tests the first byte of an IPv4 address. */

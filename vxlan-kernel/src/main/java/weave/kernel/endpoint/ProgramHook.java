@@ -22,6 +22,11 @@ enum ProgramHook {
         return this == FROM_CONTAINER || isAtBridge();
     }
 
+    /** Whether the frame is being sent, and may never have passed a driver's receive path. */
+    boolean isEgress() {
+        return this == TO_CONTAINER || this == BRIDGE_EXIT;
+    }
+
     /** Whether the program only evaluates again what a container's port has passed. */
     boolean isAtBridge() {
         return this == BRIDGE_EXIT || this == BRIDGE_INPUT;

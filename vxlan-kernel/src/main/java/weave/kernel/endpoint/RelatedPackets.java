@@ -151,11 +151,7 @@ final class RelatedPackets {
     private void fragmentKey() {
         Label ipv4 = new Label("fragment with a protocol");
         pipeline.copy(pipeline.key, pipeline.wire);
-        pipeline.jumpIf(
-                ProgramWriter.context(SkBuff.PROTOCOL_OFFSET),
-                EQUAL,
-                network16(Ethernet.TYPE_IPV4),
-                ipv4);
+        pipeline.jumpIfIpv4(ipv4);
         asm.store(pipeline.key.get(ConnectionKey.PROTOCOL), 0).label(ipv4);
         pipeline.copy(pipeline.key.get(ConnectionKey.PORTS), pipeline.fragmentId);
         asm.store(

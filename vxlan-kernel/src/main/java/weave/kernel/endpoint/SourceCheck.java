@@ -169,11 +169,7 @@ final class SourceCheck {
     private void neighbourDiscovery() {
         Label options = new Label("discovery options");
         Label ofRouter = new Label("a router's message");
-        pipeline.jumpIf(
-                ProgramWriter.context(SkBuff.PROTOCOL_OFFSET),
-                NOT_EQUAL,
-                network16(Ethernet.TYPE_IPV6),
-                verified);
+        pipeline.jumpIf(pipeline.etherType, NOT_EQUAL, network16(Ethernet.TYPE_IPV6), verified);
         pipeline.jumpIf(pipeline.packetClass, EQUAL, PacketParser.LATER_FRAGMENT, verified);
         asm.load(R1, pipeline.protocol());
         PacketParser.EXTENSIONS.forEach(type -> asm.jumpIf(R1, EQUAL, type, spoofed));
@@ -222,7 +218,7 @@ final class SourceCheck {
      */
     private void nestedTags() {
         Label nested = new Label("nested VLAN tags");
-        asm.load(R1, ProgramWriter.context(SkBuff.PROTOCOL_OFFSET))
+        asm.load(R1, pipeline.etherType)
                 .jumpIf(R1, EQUAL, network16(Ethernet.TYPE_VLAN), nested)
                 .jumpIf(R1, NOT_EQUAL, network16(Ethernet.TYPE_VLAN_SERVICE), verified)
                 .label(nested);
