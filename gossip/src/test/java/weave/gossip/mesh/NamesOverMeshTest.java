@@ -87,7 +87,8 @@ class NamesOverMeshTest {
         two.router.stop();
         peer(2).connect(relay);
 
-        assertTrue(within(45, here, List::isEmpty), () -> live(here).toString());
+        // If the new UID is the lower one, it wins only after the next topology gossip, in 30 s.
+        assertTrue(within(30 + 45, here, List::isEmpty), () -> live(here).toString());
     }
 
     @Test
