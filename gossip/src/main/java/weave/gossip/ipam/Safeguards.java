@@ -20,6 +20,7 @@ final class Safeguards {
     private final RangeChange rangeChange;
     private final YieldedRanges yielded;
     private final PeerCheck check;
+    private final HoldWatch hold;
     private final ProblemFinder problems;
 
     /**
@@ -44,6 +45,7 @@ final class Safeguards {
         rangeChange = new RangeChange(estate, configured);
         yielded = new YieldedRanges(estate);
         check = new PeerCheck(allocator, estate, channel, loop, runId, this::checked);
+        hold = new HoldWatch(estate.mesh(), loop, () -> allocator.event(allocator::retry));
         problems = new ProblemFinder(estate, unowned, check, rangeChange);
     }
 
@@ -57,6 +59,7 @@ final class Safeguards {
 
     void stop() {
         check.stop();
+        hold.stop();
         channel.stop();
     }
 
@@ -68,6 +71,7 @@ final class Safeguards {
         }
         yielded.update();
         channel.publish();
+        hold.startIfHeld();
     }
 
     void tick() {

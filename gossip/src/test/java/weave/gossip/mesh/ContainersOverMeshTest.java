@@ -67,7 +67,8 @@ class ContainersOverMeshTest {
         loop.runSeconds(absentSeconds);
         peer(3).connect(line.get(1));
 
-        assertTrue(within(45, directories.get(0)));
+        // If the new UID is the lower one, it wins only after the next topology gossip, in 30 s.
+        assertTrue(within(30 + 45, directories.get(0)));
         assertTrue(within(1, directories.get(1)));
     }
 

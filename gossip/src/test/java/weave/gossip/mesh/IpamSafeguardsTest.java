@@ -169,6 +169,20 @@ class IpamSafeguardsTest {
         assertTrue(loop.runUntil(1, waiting::isDone));
     }
 
+    /** In some restarts, a peer still verifies the name when the last answer arrives. */
+    @Test
+    void shouldResumeAtOnceWhenTheNameIsVerifiedLast() {
+        List<SimulatedHost> hosts = network(3, "consensus");
+        SimulatedHost first = hosts.getFirst();
+        hosts.forEach(host -> attach(host, "old"));
+        for (int restart = 0; restart < 80; restart++) {
+            first.kill();
+            first.start(hosts);
+            assertTrue(loop.runUntil(2, first.attach("new" + restart)::isDone), "no. " + restart);
+            loop.runSeconds(restart % 2 * 20);
+        }
+    }
+
     @Test
     void shouldCountLostReservationsWhenAPeerSendsTheRing() {
         List<SimulatedHost> hosts = network(2, "consensus");
