@@ -65,6 +65,9 @@ public interface IpamMesh {
         return Optional.empty();
     }
 
+    /** Sets what is run on the control loop when a {@link #hold} may have ended. */
+    default void onHoldEnded(Runnable listener) {}
+
     /** Why the {@link #hold} will last until this peer is restarted; empty if it will not. */
     default Optional<String> exclusion() {
         return Optional.empty();

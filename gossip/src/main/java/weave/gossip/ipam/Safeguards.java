@@ -20,7 +20,6 @@ final class Safeguards {
     private final RangeChange rangeChange;
     private final YieldedRanges yielded;
     private final PeerCheck check;
-    private final HoldWatch hold;
     private final ProblemFinder problems;
 
     /**
@@ -45,7 +44,6 @@ final class Safeguards {
         rangeChange = new RangeChange(estate, configured);
         yielded = new YieldedRanges(estate);
         check = new PeerCheck(allocator, estate, channel, loop, runId, this::checked);
-        hold = new HoldWatch(estate.mesh(), loop, () -> allocator.event(allocator::retry));
         problems = new ProblemFinder(estate, unowned, check, rangeChange);
     }
 
@@ -54,12 +52,13 @@ final class Safeguards {
     }
 
     void start() {
+        estate.mesh().onHoldEnded(() -> allocator.event(allocator::retry));
         allocator.event(check::poll);
     }
 
     void stop() {
         check.stop();
-        hold.stop();
+        estate.mesh().onHoldEnded(() -> {});
         channel.stop();
     }
 
@@ -71,7 +70,6 @@ final class Safeguards {
         }
         yielded.update();
         channel.publish();
-        hold.startIfHeld();
     }
 
     void tick() {

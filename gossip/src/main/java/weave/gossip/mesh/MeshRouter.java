@@ -380,6 +380,11 @@ public final class MeshRouter implements Mesh {
         return claim.status();
     }
 
+    /** Sets what is run on the loop when the last peer has stopped verifying our name. */
+    public void onNameVerified(Runnable listener) {
+        claim.onVerified(listener);
+    }
+
     /**
      * Whether no peer has admitted this host yet, but one is about to decide: it is verifying our
      * name, or the first attempts after {@link #begin} are in progress, for a second at most.

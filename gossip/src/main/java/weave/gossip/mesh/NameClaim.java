@@ -40,6 +40,7 @@ final class NameClaim {
     private final LinkedHashMap<IdentityStatus.Host, Long> clones = new LinkedHashMap<>();
 
     private Standing standing = Standing.ALONE;
+    private Runnable verifiedListener = () -> {};
     private long sinceNanos;
     private IdentityStatus.Host yieldedTo;
 
@@ -99,9 +100,14 @@ final class NameClaim {
     void verifiedBy(Admission admission, boolean inProgress) {
         if (inProgress) {
             verifiers.add(admission);
-        } else {
-            verifiers.remove(admission);
+        } else if (verifiers.remove(admission) && verifiers.isEmpty()) {
+            // The admission is still changing its state.
+            loop.execute(() -> verifiedListener.run());
         }
+    }
+
+    void onVerified(Runnable listener) {
+        verifiedListener = listener;
     }
 
     /** Notes a host that has the name of a running peer, and the weaker claim. */

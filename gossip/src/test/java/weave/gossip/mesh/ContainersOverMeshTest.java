@@ -68,7 +68,7 @@ class ContainersOverMeshTest {
         peer(3).connect(line.get(1));
 
         // If the new UID is the lower one, it wins only after the next topology gossip, in 30 s.
-        assertTrue(within(30 + 45, directories.get(0)));
+        assertTrue(within(absentSeconds == 0 ? 30 + 45 : 45, directories.get(0)));
         assertTrue(within(1, directories.get(1)));
     }
 

@@ -195,6 +195,11 @@ final class IpamHost {
         }
 
         @Override
+        public void onHoldEnded(Runnable listener) {
+            router.onNameVerified(listener);
+        }
+
+        @Override
         public Optional<String> exclusion() {
             return router.identity().yieldedTo().map(_ -> "a clone");
         }

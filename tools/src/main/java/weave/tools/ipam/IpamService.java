@@ -267,6 +267,11 @@ public final class IpamService implements Service {
         }
 
         @Override
+        public void onHoldEnded(Runnable listener) {
+            mesh.onNameVerified(listener);
+        }
+
+        @Override
         public Optional<String> exclusion() {
             return identity.exclusion();
         }
