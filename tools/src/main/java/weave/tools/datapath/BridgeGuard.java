@@ -12,6 +12,8 @@ import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
+import weave.tools.host.monitor.HostSnapshot;
+import weave.tools.host.monitor.HostState;
 
 /**
  * Keeps one enforcer's programs on the links of a bridge. Its host program belongs wherever a frame
@@ -20,6 +22,7 @@ import weave.linux.LinuxException;
  */
 final class BridgeGuard {
     private final PolicyEnforcer enforcer;
+    private final HostState host;
 
     /** The indexes of the links that have this enforcer's host program. */
     private final Set<Integer> exits = new HashSet<>();
@@ -27,8 +30,9 @@ final class BridgeGuard {
     /** The indexes of the ports that {@link #guardContainers} has served. */
     private final Set<Integer> containers = new HashSet<>();
 
-    BridgeGuard(PolicyEnforcer enforcer) {
+    BridgeGuard(PolicyEnforcer enforcer, HostState host) {
         this.enforcer = enforcer;
+        this.host = host;
     }
 
     /**
@@ -66,7 +70,8 @@ final class BridgeGuard {
     void guardExits(List<Link> links, boolean keepsPredecessor) {
         exits.retainAll(indexes(links));
         if (!links.isEmpty()) {
-            enforcer.describeHost(links.getFirst());
+            HostSnapshot snapshot = host.snapshot();
+            enforcer.describeHost(links.getFirst(), snapshot.links(), snapshot.addresses());
         }
         try (AttachedPrograms programs = new AttachedPrograms()) {
             // The bridge device comes first, as new links inherit its program.

@@ -157,7 +157,7 @@ final class EndpointPrograms implements AutoCloseable {
                             + " --connection-table-size; restart when there are fewer");
         }
         enforcer = opened;
-        guard = new BridgeGuard(opened);
+        guard = new BridgeGuard(opened, host);
         writtenAsTranslated = Optional.empty();
     }
 

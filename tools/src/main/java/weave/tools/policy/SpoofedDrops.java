@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import weave.core.policy.Remote;
 import weave.core.policy.Workload;
+import weave.kernel.endpoint.Drop;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.Plural;
@@ -17,8 +18,18 @@ final class SpoofedDrops {
     /** Stands in for the policies' names where drops are listed by policy. */
     static final String REASON = "source verification";
 
+    private static final String GUEST = "a macvlan guest of the bridge";
     private static final Duration FINDING_LIFETIME = Duration.ofMinutes(10);
     private static final int FINDINGS_MAX = 10;
+    private static final String REMEDY =
+            "if it is a router or a VRRP member, add it to "
+                    + SourceRules.EXEMPT_FLAG
+                    + " (SOURCE_EXEMPT in Kubernetes); assign further addresses with weave"
+                    + " attach; otherwise inspect the container";
+    private static final String GUEST_REMEDY =
+            "inspect the macvlan, macvtap and ipvlan interfaces on the bridge; connect a router"
+                    + " with weave attach instead, and add it to "
+                    + SourceRules.EXEMPT_FLAG;
 
     private final LongSupplier nanoTime;
     private final Map<String, Latest> bySender = new TreeMap<>();
@@ -36,7 +47,8 @@ final class SpoofedDrops {
      * @return the line for the log
      */
     synchronized String add(int port, Optional<Workload> sender, Remote claimed, long packets) {
-        String name = sender.map(Workload::fullName).orElse("port " + port);
+        String name =
+                sender.map(Workload::fullName).orElse(port == Drop.GUEST ? GUEST : "port " + port);
         String source = source(sender, claimed);
         total += packets;
         expire();
@@ -47,7 +59,7 @@ final class SpoofedDrops {
                         name,
                         source,
                         REASON,
-                        SourceRules.EXEMPT_FLAG);
+                        (port == Drop.GUEST ? "weave attach and " : "") + SourceRules.EXEMPT_FLAG);
     }
 
     /** The kernel records only the IP address, also if another field was the reason. */
@@ -83,9 +95,6 @@ final class SpoofedDrops {
                 Reasons.SOURCE_SPOOFED,
                 sender,
                 sender + " has sent packets with " + source + ", which are dropped",
-                "if it is a router or a VRRP member, add it to "
-                        + SourceRules.EXEMPT_FLAG
-                        + " (SOURCE_EXEMPT in Kubernetes); assign further addresses with weave"
-                        + " attach; otherwise inspect the container");
+                sender.equals(GUEST) ? GUEST_REMEDY : REMEDY);
     }
 }

@@ -381,7 +381,10 @@ final class BoundaryLab implements AutoCloseable {
     /** Its frames reach a container's port with the protocol that the packet socket has claimed. */
     private void sendFromMacvlan(Case one, long mac, byte[] bytes, int number) {
         End guest = senders.get(Sender.MACVLAN_GUEST);
-        byte[] frame = one.packet().frame(guest.mac, mac, bytes);
+        boolean isAsHost = one.route().wrapper() == Wrapper.BRIDGE_MAC;
+        long from = isAsHost ? senders.get(Sender.HOST).mac : guest.mac;
+        byte[] frame = one.packet().frame(from, mac, bytes);
+        // A case has two probes, one for each receiver, which claim the same protocol.
         int claimed = CLAIMED_PROTOCOLS.get(number / 2 % CLAIMED_PROTOCOLS.size());
         if (one.route().wrapper() == Wrapper.OTHER_ETHER_TYPE) {
             boolean isIpv4 = one.packet().isIpv4();

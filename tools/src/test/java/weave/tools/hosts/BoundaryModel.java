@@ -59,12 +59,18 @@ final class BoundaryModel {
          * No tunnel: the frame has the other family's EtherType, and the macvlan guest's packet
          * socket tells the kernel the packet's real one.
          */
-        OTHER_ETHER_TYPE;
+        OTHER_ETHER_TYPE,
+
+        /** No tunnel: the macvlan guest sends the packet from its own MAC. */
+        GUEST_MAC,
+
+        /** The same from the bridge's MAC, as if the host had routed it. */
+        BRIDGE_MAC;
 
         List<Sender> senders() {
             return switch (this) {
                 case NONE -> List.of(Sender.values());
-                case OTHER_ETHER_TYPE -> List.of(Sender.MACVLAN_GUEST);
+                case OTHER_ETHER_TYPE, GUEST_MAC, BRIDGE_MAC -> List.of(Sender.MACVLAN_GUEST);
                 default -> List.of(Sender.LOCAL, Sender.REMOTE, Sender.STRANGER);
             };
         }
@@ -204,7 +210,12 @@ final class BoundaryModel {
 
     static Verdict verdict(State state, Case one, Receiver receiver) {
         Sender sender = one.route.sender;
-        if (one.route.wrapper == Wrapper.OTHER_ETHER_TYPE) {
+        // Only a container with an interface in the VLAN would accept a frame with its tag.
+        boolean isInVlan = one.packet.tag() == Tag.VLAN || one.packet.tag() == Tag.SERVICE_VLAN;
+        if (one.route.wrapper == Wrapper.OTHER_ETHER_TYPE
+                || (sender == Sender.MACVLAN_GUEST
+                        && one.route.wrapper != Wrapper.NONE
+                        && isInVlan)) {
             return receiver == Receiver.ISOLATED ? Verdict.BLOCKED : Verdict.UNSPECIFIED;
         }
         boolean isWrapped = one.route.wrapper != Wrapper.NONE;
@@ -229,7 +240,7 @@ final class BoundaryModel {
                 switch (one.route.wrapper) {
                     case NONE, SLEEVE -> true;
                     case VXLAN -> state.isFast;
-                    case VXLAN_IN_IPV6, OTHER_ETHER_TYPE -> false;
+                    case VXLAN_IN_IPV6, OTHER_ETHER_TYPE, GUEST_MAC, BRIDGE_MAC -> false;
                 };
         boolean isSelected =
                 isRestricted
@@ -237,9 +248,13 @@ final class BoundaryModel {
                         || (state.hasTiers && receiver == Receiver.OPEN);
         // A selected container gets no tagged frames, and no ICMP errors without a connection.
         boolean isOrdinary = one.packet.tag() == Tag.NONE && !isIcmpError(one.packet);
-        // Source verification drops a container's router advertisements and redirects.
+        // Source verification drops a container's router advertisements and redirects, and a
+        // guest's frames with a priority tag.
         boolean isUnverified =
-                (sender == Sender.LOCAL || sender == Sender.NAMED) && isOfRouter(one.packet);
+                sender == Sender.MACVLAN_GUEST
+                        ? one.packet.tag() == Tag.PRIORITY
+                        : (sender == Sender.LOCAL || sender == Sender.NAMED)
+                                && isOfRouter(one.packet);
         return isDeliverable
                         && !isUnverified
                         && (state.daemon == Daemon.RUNNING || !needsDaemon)

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.kernel.link.ArpAnnouncement;
 import weave.kernel.link.Links;
+import weave.linux.Errno;
+import weave.linux.LinuxException;
 import weave.testkit.Await;
+import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 
 /** With policy on, a container cannot send from the addresses of others. */
@@ -108,17 +111,23 @@ class SourceVerificationIT {
     /** The datagram that follows the announcement shows that it has been processed. */
     private boolean forgesArp(Box from, String own, String address) throws Exception {
         expectAnnouncement(address);
-        from.namespace()
-                .call(() -> {
-                    try (Links links = new Links()) {
-                        ArpAnnouncement.send(
-                                links.byName("ethwe").orElseThrow(),
-                                Inet4Address.ofLiteral(address));
-                    }
-                    return null;
-                });
+        announce(from.namespace(), "ethwe", address);
         assertTrue(arrives(from, "ethwe", own));
         return resolvesTo(address, from);
+    }
+
+    private static void announce(NetworkNamespace from, String link, String address)
+            throws Exception {
+        from.call(() -> {
+            try (Links links = new Links()) {
+                ArpAnnouncement.send(
+                        links.byName(link).orElseThrow(), Inet4Address.ofLiteral(address));
+            } catch (LinuxException refused) {
+                // A drop at the bridge device is reported to the sender.
+                assertEquals(Errno.ENOBUFS, refused.errno(), refused::toString);
+            }
+            return null;
+        });
     }
 
     /** Gratuitous ARP only updates existing entries. */
@@ -198,6 +207,74 @@ class SourceVerificationIT {
         awaitListed(intruder.name() + " (" + INTRUDER + ")");
         assertFalse(arrives(intruder, "ethwe", VICTIM));
         assertTrue(arrives(victim, "ethwe", VICTIM));
+    }
+
+    @Test
+    void shouldDropKnownOwnersSourcesWhenAGuestOfTheBridgeSendsThem() throws Exception {
+        one = lab.host("one");
+        start("--strict-sources");
+        one.weave("expose", "--without-masquerade", BRIDGE + "/12").orFail();
+        target = attach(one, new Box(lab, "target"), TARGET, TARGET_V6);
+        Box victim = attach(one, new Box(lab, "victim"), VICTIM, VICTIM_V6);
+        victim.awaitReaches(TARGET_V6);
+        victim.namespace().ip("addr del " + VICTIM_V6 + "/64 dev ethwe");
+        Box guest = new Box(lab, "guest");
+        one.namespace()
+                .ip("link add link weave name ethwe netns " + guest.name() + " type macvlan");
+        guest.namespace().ip("addr add " + OWNERLESS + "/12 dev ethwe");
+        guest.namespace().ip("link set ethwe up");
+        guest.awaitReaches(TARGET);
+        awaitDropped(guest, BRIDGE);
+
+        for (String address : List.of(VICTIM, BRIDGE)) {
+            assertFalse(forgesIp(guest, address), address);
+            assertFalse(forgesArp(guest, OWNERLESS, address), address);
+        }
+        assertFalse(forgesNdp(guest));
+        assertFalse(forgesMac(guest, OWNERLESS, mac(victim)));
+        assertTrue(forgesIp(guest, SECOND));
+        Await.until(
+                () -> "the guest is reported: " + one.get("/status"),
+                Host.SOON,
+                () -> one.get("/status").contains("a macvlan guest of the bridge"));
+        one.kill();
+        assertFalse(forgesIp(guest, VICTIM));
+        assertTrue(arrives(guest, "ethwe", OWNERLESS));
+    }
+
+    /** These enter by the bridge device as a guest's frames do, and have sources with an owner. */
+    @Test
+    void shouldPassOwnedSourcesWhenTheHostRoutesOrAnnouncesThem() throws Exception {
+        one = lab.host("one");
+        start();
+        one.weave("expose", "--without-masquerade", BRIDGE + "/12").orFail();
+        target = attach(one, new Box(lab, "target"), TARGET);
+        Box routed = attach(one, new Box(lab, "routed"), VICTIM);
+        NetworkNamespace host = one.namespace();
+        host.run("sysctl", "-w", "net.ipv4.ip_forward=1").orFail();
+        routed.namespace().run("sysctl", "-w", "net.ipv4.conf.ethwe.accept_redirects=0").orFail();
+        routed.namespace().ip("route add " + TARGET + " via " + BRIDGE);
+        routed.awaitReaches(TARGET);
+
+        // As keepalived does with use_vmac.
+        host.ip("link add link weave name vrrp type macvlan");
+        host.ip("addr add " + SECOND + "/32 dev vrrp");
+        host.ip("link set vrrp up");
+        awaitDropped(routed, SECOND);
+        for (String link : List.of("weave", "vrrp")) {
+            String address = link.equals("weave") ? BRIDGE : SECOND;
+            String mac = new RawLink(host, link).mac();
+            expectAnnouncement(address);
+            Await.until(
+                    "the announcement on " + link,
+                    Host.SOON,
+                    () ->
+                            passes(() -> {
+                                announce(host, link, address);
+                                String entry = target.namespace().ip("neigh show " + address);
+                                return entry.replace(":", "").contains(mac);
+                            }));
+        }
     }
 
     private void awaitDropped(Box from, String source) {

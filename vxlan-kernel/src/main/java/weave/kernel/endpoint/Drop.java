@@ -6,7 +6,7 @@ import weave.core.policy.Direction;
 /**
  * Packets of one kind that policy has kept from passing.
  *
- * @param port the index of the container's port
+ * @param port the index of the container's port, or {@link #GUEST}
  * @param isKnown whether the port's container was known; nothing passes before
  * @param other the address at the other end
  * @param protocol its number in an IP header
@@ -25,4 +25,7 @@ public record Drop(
         int destination,
         long packets,
         int seen,
-        boolean isSpoofed) {}
+        boolean isSpoofed) {
+    /** In place of the port of a macvlan, macvtap or ipvlan guest of the bridge, which has none. */
+    public static final int GUEST = 0;
+}

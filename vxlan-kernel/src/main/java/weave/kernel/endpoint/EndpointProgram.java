@@ -65,6 +65,9 @@ final class EndpointProgram {
         EndpointProgram program = new EndpointProgram(maps, hook, host, offsets);
         program.begin(clock);
         program.parse();
+        if (hook == ProgramHook.BRIDGE_EXIT) {
+            program.verifyGuest();
+        }
         if (hook.isAtBridge()) {
             program.leaveBridge();
             program.asm.jump(program.forward);
@@ -84,7 +87,7 @@ final class EndpointProgram {
             // The tag stays: after the bridge device, the frame may reach a local container.
             Label tagged = new Label("from a local container");
             pipeline.jumpIf(tag, EQUAL, BridgeExit.tagValue(pipeline.maps), tagged);
-            HostOrigin.tag(pipeline, host, ProgramWriter.context(offsets.arrival()), forward);
+            classifyUntagged();
             asm.label(tagged);
         } else if (hook == ProgramHook.BRIDGE_INPUT) {
             pipeline.jumpIf(tag, NOT_EQUAL, BridgeExit.tagValue(pipeline.maps), forward);
@@ -108,6 +111,17 @@ final class EndpointProgram {
         }
     }
 
+    /** Forwards a frame that no local container has sent, unless its source must be verified. */
+    private void classifyUntagged() {
+        Location arrival = ProgramWriter.context(offsets.arrival());
+        Label known = new Label("host's frames tagged");
+        HostOrigin.tag(pipeline, host, arrival, pipeline.hasPolicy ? known : forward);
+        if (pipeline.hasPolicy) {
+            asm.label(known);
+            GuestFrames.select(pipeline, host, arrival, forward);
+        }
+    }
+
     private void classifyArrival() {
         Label bridged = new Label("crossed the bridge");
         Label done = new Label("arrival classified");
@@ -127,6 +141,13 @@ final class EndpointProgram {
         pipeline.copy(pipeline.peer, pipeline.wire.get(ConnectionKey.OTHER_ADDRESS));
         pipeline.copy(pipeline.serverPort, pipeline.destinationPort());
         pipeline.mergeStates();
+    }
+
+    private void verifyGuest() {
+        Label done = new Label("sender has a port");
+        pipeline.jumpIf(tag, EQUAL, BridgeExit.tagValue(pipeline.maps), done);
+        SourceCheck.verify(pipeline);
+        asm.jump(forward).label(done);
     }
 
     private void leaveBridge() {

@@ -13,14 +13,17 @@ import static weave.linux.socket.SocketConstants.SO_NETNS_COOKIE;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Collectors;
 import weave.core.frame.Ethernet;
 import weave.core.policy.AddressPrefix;
+import weave.kernel.endpoint.PolicyLayouts.Scalar;
 import weave.kernel.link.Link;
+import weave.kernel.link.LinkAddress;
 import weave.linux.LinuxException;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfCode;
@@ -47,6 +50,9 @@ final class HostIdentity {
         static final Field MAC = LAYOUT.bytes(Ethernet.MAC_LENGTH);
         static final Field PADDING = LAYOUT.u16();
         static final int ALL_BITS = (Addresses.LENGTH + Ethernet.MAC_LENGTH) * Byte.SIZE;
+
+        /** Marks the entry for a MAC alone. */
+        static final AddressPrefix ANY_ADDRESS = SourceTable.asAddress(0);
 
         private static void encode(MemorySegment key, Sender sender) {
             PREFIX_BITS.set(key, ALL_BITS);
@@ -98,19 +104,37 @@ final class HostIdentity {
         return namespaceCookie;
     }
 
-    /** Rereads the host's addresses, if the programs need them. */
-    void update(BpfMap senders, Link bridge) {
-        if (namespaceCookie.isPresent()) {
-            return;
+    /** Writes the host's MACs and addresses, if the programs need them. */
+    void update(EndpointMaps maps, Link bridge, List<Link> links, List<LinkAddress> addresses) {
+        boolean verifiesGuests = maps.has(Table.BRIDGE);
+        if (verifiesGuests || namespaceCookie.isEmpty()) {
+            write(maps.of(Table.HOST), senders(bridge, links, addresses));
         }
-        Set<Sender> wanted;
-        try (var addresses = new weave.kernel.link.Addresses()) {
-            wanted =
-                    addresses.all().stream()
-                            .flatMap(one -> AddressPrefix.of(one.address().getAddress()).stream())
-                            .map(address -> new Sender(address, bridge.mac()))
-                            .collect(Collectors.toSet());
+        if (verifiesGuests) {
+            MapEntries.setFirst(
+                    maps.of(Table.BRIDGE), value -> Scalar.VALUE.set(value, bridge.index()));
         }
+    }
+
+    /** A macvlan that is up in this namespace is the host's own, such as keepalived's. */
+    private static Set<Sender> senders(Link bridge, List<Link> links, List<LinkAddress> addresses) {
+        Map<Integer, Long> macvlans = new HashMap<>();
+        links.stream()
+                .filter(link -> link.kind().equals("macvlan") && link.isUp())
+                .filter(link -> link.peerIndex() == bridge.index() && link.peerNamespaceId() < 0)
+                .forEach(link -> macvlans.put(link.index(), link.mac()));
+        Set<Sender> senders = new HashSet<>();
+        senders.add(new Sender(Sender.ANY_ADDRESS, bridge.mac()));
+        macvlans.values().forEach(mac -> senders.add(new Sender(Sender.ANY_ADDRESS, mac)));
+        for (LinkAddress one : addresses) {
+            AddressPrefix address = AddressPrefix.of(one.address().getAddress()).orElseThrow();
+            senders.add(new Sender(address, bridge.mac()));
+            senders.add(new Sender(address, macvlans.getOrDefault(one.linkIndex(), bridge.mac())));
+        }
+        return senders;
+    }
+
+    private void write(BpfMap senders, Set<Sender> wanted) {
         List<Sender> gone = written.stream().filter(one -> !wanted.contains(one)).toList();
         MapEntries.remove(senders, gone, Sender::encode);
         gone.forEach(written::remove);

@@ -3,6 +3,7 @@ package weave.kernel.endpoint;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_get_netns_cookie;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
+import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
@@ -61,17 +62,12 @@ final class HostOrigin {
         pipeline.setContext(SkBuff.TC_INDEX_OFFSET, 0);
         pipeline.jumpIf(arrival, NOT_EQUAL, 0, done);
         // The socket of a macvtap guest, which is not an IP socket, is in the host's namespace.
-        asm.load64(R1, R6, SkBuff.SK_OFFSET)
-                .jumpIf(R1, EQUAL, 0, socketless)
-                .load32(R1, R1, FAMILY_OFFSET)
-                .jumpIf(R1, EQUAL, SocketConstants.AF_INET, inet)
+        loadFamily(pipeline, socketless);
+        asm.jumpIf(R1, EQUAL, SocketConstants.AF_INET, inet)
                 .jumpIf(R1, NOT_EQUAL, SocketConstants.AF_INET6, done)
                 .label(inet);
         if (host.namespaceCookie().isPresent()) {
-            asm.mov(R1, R6)
-                    .call(BPF_FUNC_get_netns_cookie)
-                    .loadImmediate64(R1, host.namespaceCookie().getAsLong())
-                    .jumpIf(R0, NOT_EQUAL, R1, done);
+            requireOwnNamespace(pipeline, host, done);
         } else {
             requireOwnSource(pipeline, done);
         }
@@ -82,25 +78,63 @@ final class HostOrigin {
         asm.jump(done);
     }
 
-    private static void requireOwnSource(Pipeline pipeline, Label foreign) {
+    /** Loads the address family of the frame's socket into R1. */
+    static void loadFamily(Pipeline pipeline, Label socketless) {
+        pipeline.asm
+                .load64(R1, R6, SkBuff.SK_OFFSET)
+                .jumpIf(R1, EQUAL, 0, socketless)
+                .load32(R1, R1, FAMILY_OFFSET);
+    }
+
+    /** For a frame with a socket, if {@link HostIdentity#namespaceCookie} is present. */
+    static void requireOwnNamespace(Pipeline pipeline, HostIdentity host, Label foreign) {
+        pipeline.asm
+                .mov(R1, R6)
+                .call(BPF_FUNC_get_netns_cookie)
+                .loadImmediate64(R1, host.namespaceCookie().orElseThrow())
+                .jumpIf(R0, NOT_EQUAL, R1, foreign);
+    }
+
+    /** Continues if the source MAC is one of the host's. */
+    static void requireOwnMac(Pipeline pipeline, Label foreign) {
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            Location key = senderKey(pipeline, foreign);
+            pipeline.asm.store(key.get(Sender.ADDRESS).slice(0, Short.BYTES), SourceTable.MAC_MARK);
+            pipeline.lookUp(Table.HOST, key, foreign);
+        }
+    }
+
+    /** Continues if the source MAC and the IP source, or the sender of ARP, are the host's. */
+    static void requireOwnSource(Pipeline pipeline, Label foreign) {
+        BpfAssembler asm = pipeline.asm;
+        Label ipv4 = new Label("IPv4 source");
         Label ipv6 = new Label("IPv6 source");
         Label read = new Label("source read");
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
-            Location key = pipeline.stack.allocate(Sender.LAYOUT);
+            Location key = senderKey(pipeline, foreign);
             Location address = key.get(Sender.ADDRESS);
-            pipeline.clear(key);
-            pipeline.asm.store(key.get(Sender.PREFIX_BITS), Sender.ALL_BITS);
-            pipeline.asm.mov(R2, Ethernet.SOURCE_OFFSET);
-            pipeline.loadBytes(key.get(Sender.MAC), foreign);
             pipeline.jumpIfIpv6(ipv6);
-            pipeline.asm.store(address.get(Addresses.MARK), Addresses.IPV4_MARK);
-            pipeline.asm.mov(R2, IP + Ipv4.SOURCE_OFFSET);
+            asm.mov(R2, IP + Ipv4.SOURCE_OFFSET);
+            pipeline.jumpIfIpv4(ipv4);
+            pipeline.jumpIf(pipeline.etherType, NOT_EQUAL, network16(Ethernet.TYPE_ARP), foreign);
+            asm.mov(R2, SourceCheck.ARP_SENDER_IP_OFFSET).label(ipv4);
+            asm.store(address.get(Addresses.MARK), Addresses.IPV4_MARK);
             pipeline.loadBytes(address.get(Addresses.IPV4), foreign);
-            pipeline.asm.jump(read).label(ipv6).mov(R2, IP + Ipv6.SOURCE_OFFSET);
+            asm.jump(read).label(ipv6).mov(R2, IP + Ipv6.SOURCE_OFFSET);
             pipeline.loadBytes(address, foreign);
-            pipeline.asm.label(read);
+            asm.label(read);
             pipeline.lookUp(Table.HOST, key, foreign);
         }
+    }
+
+    /** A key of {@link Table#HOST} with the frame's source MAC, and no address. */
+    private static Location senderKey(Pipeline pipeline, Label truncated) {
+        Location key = pipeline.stack.allocate(Sender.LAYOUT);
+        pipeline.clear(key);
+        pipeline.asm.store(key.get(Sender.PREFIX_BITS), Sender.ALL_BITS);
+        pipeline.asm.mov(R2, Ethernet.SOURCE_OFFSET);
+        pipeline.loadBytes(key.get(Sender.MAC), truncated);
+        return key;
     }
 
     /** IPv6 fragments, the packets that lose their arrival interface, do not count as TCP. */

@@ -14,6 +14,7 @@ import weave.core.policy.PolicyTables;
 import weave.core.policy.PolicyTables.Sides;
 import weave.kernel.endpoint.PolicyLayouts.State;
 import weave.kernel.link.Link;
+import weave.kernel.link.LinkAddress;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
 import weave.linux.bpf.BpfMap;
@@ -188,9 +189,17 @@ public final class PolicyEnforcer implements AutoCloseable {
         }
     }
 
-    /** Writes the bridge's MAC and the host's addresses, if needed. Call it when they change. */
-    public synchronized void describeHost(Link bridge) {
-        host.update(maps.of(Table.HOST), bridge);
+    /** Writes the host's MACs and addresses, if needed. Call it when they change. */
+    public synchronized void describeHost(
+            Link bridge, List<Link> links, List<LinkAddress> addresses) {
+        host.update(maps, bridge, links, addresses);
+    }
+
+    private void describeHost(Link bridge) {
+        try (Links links = new Links();
+                var addresses = new weave.kernel.link.Addresses()) {
+            describeHost(bridge, links.all(), addresses.all());
+        }
     }
 
     /**

@@ -24,10 +24,13 @@ import weave.linux.bpf.StackAllocator;
  * The stage that drops frames in which a container uses another's address: as its Ethernet or IP
  * source, as the sender of ARP, or as the target or link-layer address in neighbour discovery. In
  * strict mode it also drops addresses without an owner, router advertisements and redirects.
+ *
+ * <p>At the bridge device it checks {@link GuestFrames}. A guest owns nothing, so strict mode does
+ * not apply to it.
  */
 final class SourceCheck {
     private static final int ARP_SENDER_MAC_OFFSET = 22;
-    private static final int ARP_SENDER_IP_OFFSET = 28;
+    static final int ARP_SENDER_IP_OFFSET = 28;
     static final int ROUTER_SOLICITATION = 133;
     static final int ROUTER_ADVERTISEMENT = 134;
     static final int NEIGHBOUR_SOLICITATION = 135;
@@ -72,7 +75,11 @@ final class SourceCheck {
     private void frame() {
         Label arp = new Label("verify ARP");
         Label notIp = new Label("verify another protocol");
-        findSender();
+        if (isGuest()) {
+            describeGuest();
+        } else {
+            findSender();
+        }
         pipeline.copy(claimed, pipeline.source());
         checkMac(Ethernet.SOURCE_OFFSET);
         pipeline.jumpIf(pipeline.hasAddresses, EQUAL, 0, notIp);
@@ -88,7 +95,24 @@ final class SourceCheck {
         checkClaimed();
         asm.jump(verified).label(spoofed);
         pipeline.copy(pipeline.peer, claimed);
+        if (isGuest()) {
+            asm.store(pipeline.wire.get(ConnectionKey.IFINDEX), Drop.GUEST);
+        }
         asm.store(pipeline.dropReason, DropCounter.SPOOFED).jump(pipeline.deny).label(verified);
+    }
+
+    private boolean isGuest() {
+        return pipeline.hook == ProgramHook.BRIDGE_EXIT;
+    }
+
+    /** An ipvlan guest shares the bridge's MAC. */
+    private void describeGuest() {
+        Label done = new Label("guest described");
+        pipeline.clear(sender);
+        HostOrigin.requireOwnMac(pipeline, done);
+        asm.mov(R2, Ethernet.SOURCE_OFFSET);
+        pipeline.loadBytes(sender.get(Sender.MAC), pipeline.drop);
+        asm.label(done);
     }
 
     /** A port without a subject is still being attached: policy blocks all but ARP and the like. */
@@ -130,7 +154,6 @@ final class SourceCheck {
 
     /** Unspecified and link-local sources are needed for DHCP, address probes and discovery. */
     private void checkClaimed() {
-
         Label unusual = new Label("unusual address");
         Label unowned = new Label("unowned address");
         Label foreign = new Label("foreign address");
@@ -161,8 +184,10 @@ final class SourceCheck {
     }
 
     private void rejectIfStrict() {
-        asm.loadMapValue(R1, pipeline.maps.of(Table.STRICT), 0);
-        pipeline.jumpIf(Scalar.VALUE.at(R1), NOT_EQUAL, 0, spoofed);
+        if (!isGuest()) {
+            asm.loadMapValue(R1, pipeline.maps.of(Table.STRICT), 0);
+            pipeline.jumpIf(Scalar.VALUE.at(R1), NOT_EQUAL, 0, spoofed);
+        }
     }
 
     /** More extension headers than the parser skips could hide an advertisement. */
@@ -214,7 +239,8 @@ final class SourceCheck {
 
     /**
      * The kernel has removed the outer VLAN tag, so the packet behind one tag is checked like any
-     * other. A receiver ignores tags of VLAN 0, so a second tag behind one could hide any source.
+     * other. A receiver ignores tags of VLAN 0, so a second tag behind one could hide any source. A
+     * guest's outer tag may still be in the frame, and then hides the source itself.
      */
     private void nestedTags() {
         Label nested = new Label("nested VLAN tags");
@@ -223,6 +249,12 @@ final class SourceCheck {
                 .jumpIf(R1, NOT_EQUAL, network16(Ethernet.TYPE_VLAN_SERVICE), verified)
                 .label(nested);
         rejectIfStrict();
+        if (isGuest()) {
+            Location control = mac.slice(0, Short.BYTES);
+            asm.mov(R2, Ethernet.HEADER_LENGTH);
+            pipeline.loadBytes(control, pipeline.drop);
+            pipeline.jumpIfClear(control, network16(VLAN_ID_MASK), spoofed);
+        }
         pipeline.jumpIf(ProgramWriter.context(SkBuff.VLAN_PRESENT_OFFSET), EQUAL, 0, verified);
         pipeline.jumpIfClear(ProgramWriter.context(SkBuff.VLAN_TCI_OFFSET), VLAN_ID_MASK, spoofed);
         asm.jump(verified);

@@ -60,7 +60,7 @@ final class SourceTable {
                 value -> Scalar.VALUE.set(value, sources.isStrict() ? 1 : 0));
     }
 
-    private static AddressPrefix asAddress(long mac) {
+    static AddressPrefix asAddress(long mac) {
         long high = (long) MAC_MARK << (Long.SIZE - Short.SIZE);
         return new AddressPrefix(high, mac, AddressPrefix.LENGTH_MAX);
     }

@@ -53,6 +53,9 @@ enum Table {
     /** A trie needs no memory while it is empty, unlike a hash table of this size. */
     SOURCES(BPF_MAP_TYPE_LPM_TRIE, SourceTable.OwnerKey.LAYOUT, Scalar.LAYOUT, 1 << 20),
 
+    /** The interface index of the bridge; 0 until {@link #HOST} is written. */
+    BRIDGE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, 1),
+
     STRICT(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, 1),
     DROPS(BPF_MAP_TYPE_LRU_HASH, DropCounter.Key.LAYOUT, DropCounter.Value.LAYOUT, 8192),
 
