@@ -59,8 +59,9 @@ soak_oldest() {
 
 soak_families() {
     local families
+    local -A unfit=([ipv6,ipv4]='&!ipv4-first' [ipv6]='&!ipv4-first&!ipv4' [ipv4]='')
     for families in ipv6,ipv4 ipv6 ipv4; do
-        WEAVED_FAMILIES=$families serial_tests '-Dalone.tests=cluster&!soak' \
+        WEAVED_FAMILIES=$families serial_tests "-Dalone.tests=cluster&!soak${unfit[$families]}" \
             "-Dsurefire.reportNameSuffix=${families/,/-}" || return
     done
 }

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Seed;
@@ -30,7 +29,7 @@ import weave.tools.domains.MockSites;
 /** Rules with domain names, which CoreDNS resolves by asking a server outside the cluster. */
 @InCluster
 @Tag("policy")
-@EnabledIf("hasIpv4Dns")
+@Tag("ipv4-first")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterDomainsIT {
     private static final String KUBE_DNS = "10.96.0.10";
@@ -58,10 +57,6 @@ class ClusterDomainsIT {
     private NetworkNamespace farForger;
     private String coreDnsPod;
     private int addresses;
-
-    static boolean hasIpv4Dns() {
-        return Family.primary() == Family.IPV4;
-    }
 
     @BeforeAll
     void deploy(Cluster shared) throws Exception {

@@ -9,7 +9,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import weave.testkit.Seed;
 import weave.testkit.Soak;
 import weave.tools.equivalence.Site;
@@ -21,7 +20,7 @@ import weave.tools.equivalence.Workload;
  */
 @InCluster
 @Tag("equivalence")
-@EnabledIf("hasIpv4")
+@Tag("ipv4")
 class ClusterEquivalenceIT {
     private static final String DIRECT_BYTES = "weave_bypass_received_bytes_total{path=\"direct\"}";
     private static final String TRANSLATED_BYTES = "weave_service_translated_bytes_total";
@@ -30,10 +29,6 @@ class ClusterEquivalenceIT {
 
     private final long seed = Seed.next(ClusterEquivalenceIT.class);
     private boolean handsOver;
-
-    static boolean hasIpv4() {
-        return Family.ofCluster().contains(Family.IPV4);
-    }
 
     @Test
     void shouldGiveTheSameOutcomesWhenAccelerationIsOnAndOff(Cluster cluster) throws Exception {
