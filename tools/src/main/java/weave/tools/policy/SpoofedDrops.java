@@ -35,7 +35,7 @@ final class SpoofedDrops {
     private final Map<String, Latest> bySender = new TreeMap<>();
     private long total;
 
-    private record Latest(String source, long nanos) {}
+    private record Latest(String source, String remedy, long nanos) {}
 
     SpoofedDrops(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -47,19 +47,20 @@ final class SpoofedDrops {
      * @return the line for the log
      */
     synchronized String add(int port, Optional<Workload> sender, Remote claimed, long packets) {
-        String name =
-                sender.map(Workload::fullName).orElse(port == Drop.GUEST ? GUEST : "port " + port);
+        boolean isGuest = port == Drop.GUEST;
+        String name = sender.map(Workload::fullName).orElse(isGuest ? GUEST : "port " + port);
         String source = source(sender, claimed);
         total += packets;
         expire();
-        bySender.put(name, new Latest(source, nanoTime.getAsLong()));
+        bySender.put(
+                name, new Latest(source, isGuest ? GUEST_REMEDY : REMEDY, nanoTime.getAsLong()));
         return "blocked %s from %s with %s, by %s; a router needs %s"
                 .formatted(
                         Plural.count(packets, "packet"),
                         name,
                         source,
                         REASON,
-                        (port == Drop.GUEST ? "weave attach and " : "") + SourceRules.EXEMPT_FLAG);
+                        (isGuest ? "weave attach and " : "") + SourceRules.EXEMPT_FLAG);
     }
 
     /** The kernel records only the IP address, also if another field was the reason. */
@@ -86,15 +87,15 @@ final class SpoofedDrops {
         expire();
         return bySender.entrySet().stream()
                 .limit(FINDINGS_MAX)
-                .map(one -> finding(one.getKey(), one.getValue().source))
+                .map(one -> finding(one.getKey(), one.getValue()))
                 .toList();
     }
 
-    private static Finding finding(String sender, String source) {
+    private static Finding finding(String sender, Latest latest) {
         return Finding.warn(
                 Reasons.SOURCE_SPOOFED,
                 sender,
-                sender + " has sent packets with " + source + ", which are dropped",
-                sender.equals(GUEST) ? GUEST_REMEDY : REMEDY);
+                sender + " has sent packets with " + latest.source + ", which are dropped",
+                latest.remedy);
     }
 }

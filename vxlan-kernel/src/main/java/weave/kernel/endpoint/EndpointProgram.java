@@ -65,9 +65,6 @@ final class EndpointProgram {
         EndpointProgram program = new EndpointProgram(maps, hook, host, offsets);
         program.begin(clock);
         program.parse();
-        if (hook == ProgramHook.BRIDGE_EXIT) {
-            program.verifyGuest();
-        }
         if (hook.isAtBridge()) {
             program.leaveBridge();
             program.asm.jump(program.forward);
@@ -143,18 +140,19 @@ final class EndpointProgram {
         pipeline.mergeStates();
     }
 
-    private void verifyGuest() {
-        Label done = new Label("sender has a port");
-        pipeline.jumpIf(tag, EQUAL, BridgeExit.tagValue(pipeline.maps), done);
-        SourceCheck.verify(pipeline);
-        asm.jump(forward).label(done);
-    }
-
     private void leaveBridge() {
+        Label untagged = new Label("not from a local container");
         Label done = new Label("left the bridge");
-        pipeline.jumpIf(tag, NOT_EQUAL, BridgeExit.tagValue(pipeline.maps), done);
+        pipeline.jumpIf(tag, NOT_EQUAL, BridgeExit.tagValue(pipeline.maps), untagged);
         pipeline.jumpIf(pipeline.packetClass, NOT_EQUAL, PacketParser.TRACKED, done);
         BridgeExit.process(pipeline);
+        if (hook == ProgramHook.BRIDGE_EXIT) {
+            // Of the untagged frames, only those of guests get here.
+            asm.jump(done).label(untagged);
+            SourceCheck.verify(pipeline);
+        } else {
+            asm.label(untagged);
+        }
         asm.label(done);
     }
 

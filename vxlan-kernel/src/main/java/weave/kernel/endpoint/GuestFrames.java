@@ -43,14 +43,12 @@ final class GuestFrames {
         HostOrigin.loadFamily(pipeline, other);
         if (host.namespaceCookie().isPresent()) {
             // A tunnel of the host sends its outer packet with the inner packet's socket.
-            Label inet = new Label("foreign IP socket");
-            asm.jumpIf(R1, EQUAL, SocketConstants.AF_INET, inet)
-                    .jumpIf(R1, NOT_EQUAL, SocketConstants.AF_INET6, guest)
-                    .label(inet);
+            HostOrigin.requireIpFamily(pipeline, guest);
         } else {
             // The socket may be the host's, and NAT may have given its packet any source.
-            asm.jumpIf(R1, EQUAL, SocketConstants.AF_INET, other)
-                    .jumpIf(R1, EQUAL, SocketConstants.AF_INET6, other);
+            Label notIp = new Label("no IP socket");
+            HostOrigin.requireIpFamily(pipeline, notIp);
+            asm.jump(other).label(notIp);
         }
         HostOrigin.requireOwnSource(pipeline, guest);
         asm.jump(other).label(guest);

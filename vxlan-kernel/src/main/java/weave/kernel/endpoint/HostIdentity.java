@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import weave.core.frame.Ethernet;
@@ -61,8 +62,11 @@ final class HostIdentity {
         }
     }
 
+    private record Description(Link bridge, List<Link> links, List<LinkAddress> addresses) {}
+
     private final OptionalLong namespaceCookie;
     private final Set<Sender> written = new HashSet<>();
+    private Optional<Description> described = Optional.empty();
 
     /** For the calling thread's network namespace. */
     HostIdentity() {
@@ -104,8 +108,14 @@ final class HostIdentity {
         return namespaceCookie;
     }
 
-    /** Writes the host's MACs and addresses, if the programs need them. */
+    /** Writes the host's MACs and addresses, if they have changed and the programs need them. */
     void update(EndpointMaps maps, Link bridge, List<Link> links, List<LinkAddress> addresses) {
+        Optional<Description> current = Optional.of(new Description(bridge, links, addresses));
+        if (current.equals(described)) {
+            return;
+        }
+        // A write that fails halfway is repeated, even for the previous description.
+        described = Optional.empty();
         boolean verifiesGuests = maps.has(Table.BRIDGE);
         if (verifiesGuests || namespaceCookie.isEmpty()) {
             write(maps.of(Table.HOST), senders(bridge, links, addresses));
@@ -114,6 +124,7 @@ final class HostIdentity {
             MapEntries.setFirst(
                     maps.of(Table.BRIDGE), value -> Scalar.VALUE.set(value, bridge.index()));
         }
+        described = current;
     }
 
     /** A macvlan that is up in this namespace is the host's own, such as keepalived's. */

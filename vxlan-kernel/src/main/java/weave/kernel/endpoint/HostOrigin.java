@@ -57,15 +57,12 @@ final class HostOrigin {
     /** Replaces the tag of a frame that enters or leaves the bridge, and jumps to {@code done}. */
     static void tag(Pipeline pipeline, HostIdentity host, Location arrival, Label done) {
         BpfAssembler asm = pipeline.asm;
-        Label inet = new Label("IP socket");
         Label socketless = new Label("no socket");
         pipeline.setContext(SkBuff.TC_INDEX_OFFSET, 0);
         pipeline.jumpIf(arrival, NOT_EQUAL, 0, done);
         // The socket of a macvtap guest, which is not an IP socket, is in the host's namespace.
         loadFamily(pipeline, socketless);
-        asm.jumpIf(R1, EQUAL, SocketConstants.AF_INET, inet)
-                .jumpIf(R1, NOT_EQUAL, SocketConstants.AF_INET6, done)
-                .label(inet);
+        requireIpFamily(pipeline, done);
         if (host.namespaceCookie().isPresent()) {
             requireOwnNamespace(pipeline, host, done);
         } else {
@@ -84,6 +81,15 @@ final class HostOrigin {
                 .load64(R1, R6, SkBuff.SK_OFFSET)
                 .jumpIf(R1, EQUAL, 0, socketless)
                 .load32(R1, R1, FAMILY_OFFSET);
+    }
+
+    /** Continues if the family that {@link #loadFamily} has loaded is IPv4 or IPv6. */
+    static void requireIpFamily(Pipeline pipeline, Label other) {
+        Label inet = new Label("IP socket");
+        pipeline.asm
+                .jumpIf(R1, EQUAL, SocketConstants.AF_INET, inet)
+                .jumpIf(R1, NOT_EQUAL, SocketConstants.AF_INET6, other)
+                .label(inet);
     }
 
     /** For a frame with a socket, if {@link HostIdentity#namespaceCookie} is present. */

@@ -115,7 +115,7 @@ public final class PolicyEnforcer implements AutoCloseable {
     private static List<Integer> predecessorMaps(String bridge) {
         try (Links links = new Links();
                 PortPrograms programs = new PortPrograms()) {
-            for (Link link : ports(links, bridge)) {
+            for (Link link : ports(links.all(), bridge)) {
                 Optional<BpfProgram> program = programs.find(link, PortPrograms.FROM_CONTAINER);
                 if (program.isPresent()) {
                     try (BpfProgram found = program.get()) {
@@ -145,11 +145,14 @@ public final class PolicyEnforcer implements AutoCloseable {
     /** Programs that read tags go first, so that no tag of this table goes unevaluated. */
     private void replacePrograms() {
         List<Link> all;
-        try (Links links = new Links()) {
-            all = ports(links, bridge);
+        List<LinkAddress> assigned;
+        try (Links links = new Links();
+                var addresses = new weave.kernel.link.Addresses()) {
+            all = links.all();
+            assigned = addresses.all();
         }
         List<Link> containers = new ArrayList<>();
-        for (Link link : all) {
+        for (Link link : ports(all, bridge)) {
             if (attachments.has(link, PortPrograms.FROM_CONTAINER)) {
                 containers.add(link);
                 attachments.attach(link, PortPrograms.TO_CONTAINER, program(false));
@@ -157,7 +160,7 @@ public final class PolicyEnforcer implements AutoCloseable {
                 guardHost(link);
             }
             if (link.name().equals(bridge)) {
-                describeHost(link);
+                describeHost(link, all, assigned);
                 guardInput(link);
             }
         }
@@ -193,13 +196,6 @@ public final class PolicyEnforcer implements AutoCloseable {
     public synchronized void describeHost(
             Link bridge, List<Link> links, List<LinkAddress> addresses) {
         host.update(maps, bridge, links, addresses);
-    }
-
-    private void describeHost(Link bridge) {
-        try (Links links = new Links();
-                var addresses = new weave.kernel.link.Addresses()) {
-            describeHost(bridge, links.all(), addresses.all());
-        }
     }
 
     /**
@@ -350,9 +346,14 @@ public final class PolicyEnforcer implements AutoCloseable {
         return Overflow.read(maps.of(Table.PRESSURE));
     }
 
-    private static List<Link> ports(Links links, String bridge) {
-        int index = links.byName(bridge).map(Link::index).orElse(-1);
-        return links.all().stream()
+    private static List<Link> ports(List<Link> links, String bridge) {
+        int index =
+                links.stream()
+                        .filter(link -> link.name().equals(bridge))
+                        .mapToInt(Link::index)
+                        .findAny()
+                        .orElse(-1);
+        return links.stream()
                 .filter(link -> link.masterIndex() == index || link.index() == index)
                 .toList();
     }
@@ -363,7 +364,7 @@ public final class PolicyEnforcer implements AutoCloseable {
     public static int removeAll(String bridge) {
         try (Links links = new Links();
                 PortPrograms programs = new PortPrograms()) {
-            return (int) ports(links, bridge).stream().filter(programs::detach).count();
+            return (int) ports(links.all(), bridge).stream().filter(programs::detach).count();
         }
     }
 
