@@ -200,7 +200,9 @@ final class BoundaryModel {
                 chosen.add(one);
                 if (one.route.wrapper != Wrapper.NONE || one.route.sender == Sender.DENIED) {
                     chosen.add(new Case(new Route(Sender.FRIEND, Wrapper.NONE), one.packet));
-                } else if (one.route.sender == Sender.JAILED || one.route.sender == Sender.NAMED) {
+                } else if (one.route.sender == Sender.JAILED
+                        || one.route.sender == Sender.NAMED
+                        || isPriorityTaggedByGuest(one)) {
                     chosen.add(new Case(new Route(Sender.LOCAL, Wrapper.NONE), one.packet));
                 }
             }
@@ -229,6 +231,7 @@ final class BoundaryModel {
         }
         boolean isAsFriend = isWrapped || sender == Sender.FRIEND || sender == Sender.DENIED;
         if (sender == Sender.JAILED
+                || isPriorityTaggedByGuest(one)
                 || receiver == Receiver.ISOLATED && !isAsFriend && sender != Sender.HOST) {
             return Verdict.BLOCKED;
         }
@@ -248,13 +251,9 @@ final class BoundaryModel {
                         || (state.hasTiers && receiver == Receiver.OPEN);
         // A selected container gets no tagged frames, and no ICMP errors without a connection.
         boolean isOrdinary = one.packet.tag() == Tag.NONE && !isIcmpError(one.packet);
-        // Source verification drops a container's router advertisements and redirects, and a
-        // guest's frames with a priority tag.
+        // Source verification drops a container's router advertisements and redirects.
         boolean isUnverified =
-                sender == Sender.MACVLAN_GUEST
-                        ? one.packet.tag() == Tag.PRIORITY
-                        : (sender == Sender.LOCAL || sender == Sender.NAMED)
-                                && isOfRouter(one.packet);
+                (sender == Sender.LOCAL || sender == Sender.NAMED) && isOfRouter(one.packet);
         return isDeliverable
                         && !isUnverified
                         && (state.daemon == Daemon.RUNNING || !needsDaemon)
@@ -262,6 +261,11 @@ final class BoundaryModel {
                         && (!isRestricted || opensConnection(one.packet))
                 ? Verdict.ARRIVES
                 : Verdict.UNSPECIFIED;
+    }
+
+    /** Source verification drops these. */
+    private static boolean isPriorityTaggedByGuest(Case one) {
+        return one.route.sender == Sender.MACVLAN_GUEST && one.packet.tag() == Tag.PRIORITY;
     }
 
     /** A domain name allows only what the connection table tracks. */

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.kernel.link.ArpAnnouncement;
+import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
@@ -120,11 +121,15 @@ class SourceVerificationIT {
             throws Exception {
         from.call(() -> {
             try (Links links = new Links()) {
-                ArpAnnouncement.send(
-                        links.byName(link).orElseThrow(), Inet4Address.ofLiteral(address));
-            } catch (LinuxException refused) {
-                // A drop at the bridge device is reported to the sender.
-                assertEquals(Errno.ENOBUFS, refused.errno(), refused::toString);
+                Link sender = links.byName(link).orElseThrow();
+                try {
+                    ArpAnnouncement.send(sender, Inet4Address.ofLiteral(address));
+                } catch (LinuxException refused) {
+                    // Only a drop at the bridge device is reported to the sender.
+                    if (sender.kind().equals("veth") || refused.errno() != Errno.ENOBUFS) {
+                        throw refused;
+                    }
+                }
             }
             return null;
         });
