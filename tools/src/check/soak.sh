@@ -24,7 +24,8 @@ run_soak() {
 soak_seeds() { unit_tests -Pprivileged "-Dtest.seed=$SRANDOM" -Dsurefire.reportNameSuffix=seeds; }
 
 soak_long() {
-    local tags='-Dgroups=soak&!alone&!sid&!released&!equivalence'
+    local tags='-Dgroups=soak&!alone&(!sid|installed)&!released&!equivalence'
+    download_host_software || return
     unit_tests -Pprivileged "$WITH_SOAK" "$tags" && parallel_tests "$WITH_SOAK" "$tags"
 }
 
@@ -61,7 +62,7 @@ soak_families() {
     local families
     local -A unfit=([ipv6,ipv4]='&!ipv4-first' [ipv6]='&!ipv4-first&!ipv4' [ipv4]='')
     for families in ipv6,ipv4 ipv6 ipv4; do
-        WEAVED_FAMILIES=$families serial_tests "-Dalone.tests=cluster&!soak${unfit[$families]}" \
+        WEAVED_FAMILIES=$families serial_tests "$WITH_SOAK" "-Dalone.tests=cluster&(!soak|families)${unfit[$families]}" \
             "-Dsurefire.reportNameSuffix=${families/,/-}" || return
     done
 }

@@ -110,7 +110,6 @@ prepare_platforms() {
     install_podman || omit netavark '@Tag\("netavark"\)' "install micromamba, for Podman $PODMAN_VERSION"
     install_helm || omit helm '@Tag\("helm"\)' "install micromamba, for Helm $HELM_VERSION"
     install_promtool || return
-    download_host_software || return
     "$top/tools/cluster" prepare || status=$?
     case $status in
         0) ;;

@@ -30,6 +30,8 @@ class ClusterEquivalenceIT {
     private final long seed = Seed.next(ClusterEquivalenceIT.class);
     private boolean handsOver;
 
+    @Soak
+    @Tag("families")
     @Test
     void shouldGiveTheSameOutcomesWhenAccelerationIsOnAndOff(Cluster cluster) throws Exception {
         compare(cluster, 1);

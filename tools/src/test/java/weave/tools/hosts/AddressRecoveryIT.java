@@ -130,6 +130,7 @@ class AddressRecoveryIT {
         assertEquals("", bridge(copy));
     }
 
+    @Soak
     @Test
     void shouldReportAGoodStatusWhenOnePodWaitsForAFullSubnet() {
         Host node = lab.host("node");

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Containers and hosts whose addresses nobody chooses. */
 @Privileged
@@ -122,6 +123,7 @@ class AttachAddressesIT {
     }
 
     /** What the daemon finds of containers that nobody detached. */
+    @Soak
     @Test
     @DirtiesLab
     void shouldTakeAddressesBackFromContainersThatEnd() {

@@ -27,6 +27,7 @@ import weave.kernel.uplink.OffloadLimits;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 import weave.tools.flows.model.FlowJson;
 
 /** BIG TCP between real daemons. Direct routing carries it on kernels whose VXLAN does not. */
@@ -85,6 +86,7 @@ class BigTcpIT {
         assertFalse(one.get("/status/dataplane").contains("plain kernel path"));
     }
 
+    @Soak
     @Test
     void shouldReportAPendingDecisionWhenNoNeighbourIsConnected() {
         plug(Lab.Stack.IPV4);
@@ -102,6 +104,7 @@ class BigTcpIT {
         return host.get("/report").contains("\"Pending\": true");
     }
 
+    @Soak
     @Test
     void shouldRouteCountCaptureAndFilterBigPacketsWhenRoutingDirectly() throws Exception {
         plug(Lab.Stack.IPV4);
@@ -161,6 +164,7 @@ class BigTcpIT {
         assertEquals("", Tshark.read(capture, "-Y", "frame.cap_len < frame.len"));
     }
 
+    @Soak
     @Test
     void shouldLowerTheLimitsAndKeepConnectionsWhenAPeerFallsBackToSleeve() throws Exception {
         plug(Lab.Stack.IPV4);
@@ -206,6 +210,7 @@ class BigTcpIT {
         return container.namespace().ip("route").lines().map(line -> line.split(" ")[0]).toList();
     }
 
+    @Soak
     @Test
     void shouldFollowTheUplinkAndChangeNoNicWhenTheFlagIsAuto() throws Exception {
         plug(Lab.Stack.IPV4);
@@ -229,6 +234,7 @@ class BigTcpIT {
         assertEquals(OffloadLimits.of(150_000), limits(one.namespace(), UPLINK));
     }
 
+    @Soak
     @Test
     void shouldRestoreTheNicWhenTheFlagIsRemovedOrTheHostIsReset() throws Exception {
         plug(Lab.Stack.IPV4);

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Somebody filters frames on the bridge while containers talk past it. */
 @Privileged
@@ -136,6 +137,7 @@ class BridgeFiltersIT extends FilteredHosts {
     }
 
     /** As it is on every node of Kubernetes: the TAP of the bridge goes with the daemon. */
+    @Soak
     @Test
     @DirtiesLab
     void shouldCarryOnWithoutADaemonWhenFramesPassTheBridge() {

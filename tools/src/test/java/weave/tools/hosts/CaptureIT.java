@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** {@code weave capture} shows each frame once, by whichever way it goes. */
 @Privileged
@@ -39,12 +41,15 @@ class CaptureIT {
         asking.awaitReaches(near, Host.SOON);
     }
 
-    /**
-     * In user space; by the kernel, past the bridge; and over the bridge, where the kernel shows
-     * frames at several interfaces.
-     */
+    @Test
+    void shouldShowEachFrameOnceWhenItBypassesTheBridge() throws Exception {
+        shouldShowEachFrameOnceWhicheverWayItGoes("--datapath=vxlan");
+    }
+
+    /** In user space, and over the bridge, where the kernel shows frames at several interfaces. */
+    @Soak
     @ParameterizedTest
-    @ValueSource(strings = {"--datapath=sleeve", "--datapath=vxlan", "--no-bypass"})
+    @ValueSource(strings = {"--datapath=sleeve", "--no-bypass"})
     void shouldShowEachFrameOnceWhicheverWayItGoes(String flag) throws Exception {
         connect(flag);
         if (!flag.equals("--datapath=sleeve")) {

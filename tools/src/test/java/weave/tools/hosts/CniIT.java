@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Containers of two hosts that are plugged in by the plugins, as runtimes call them. */
 @Privileged
@@ -383,6 +384,7 @@ class CniIT {
         runtime.delete(stays).orFail();
     }
 
+    @Soak
     @Test
     void shouldServeWhenSetUpPrecedesTheLaunchOrAReset() {
         Host early = lab.host("early");
@@ -398,6 +400,7 @@ class CniIT {
     }
 
     /** What is in the way at a start may go later. */
+    @Soak
     @Test
     void shouldServeAsSoonAsTheSocketCanBeHad() throws IOException {
         Host late = lab.host("late").start();

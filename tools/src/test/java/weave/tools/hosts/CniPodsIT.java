@@ -15,8 +15,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Many pods on one host, and what is left of them when the host restarts. */
+@Soak
 @Privileged
 class CniPodsIT {
     /** More are tried with {@code -Dcni.pods=200}. */

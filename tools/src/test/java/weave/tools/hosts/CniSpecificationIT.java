@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
+import weave.testkit.Soak;
 
 /** Chains and GC of CNI 1.1, and what a restarted daemon knows of its attachments. */
 class CniSpecificationIT {
@@ -111,6 +112,7 @@ class CniSpecificationIT {
         }
     }
 
+    @Soak
     @Test
     void shouldListTheAddressesWhenContainersHaveMovedThemToGuests() {
         Box pod = new Box(lab, "pod");

@@ -16,9 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 import weave.tools.observe.page.ServiceMapProbe;
 
 /** The service map, in Chromium, of a three-tier application under Compose on two hosts. */
+@Soak
 @Privileged
 class ComposeMapIT {
     private static final String APPLICATION =

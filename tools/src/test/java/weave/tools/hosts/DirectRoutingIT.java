@@ -161,6 +161,7 @@ class DirectRoutingIT {
         shell(two.namespace(), "iptables -F OUTPUT");
     }
 
+    @Soak
     @Test
     void shouldKeepAStreamAndSuggestTheFlagWhenAHostRestartsWithoutIt() throws Exception {
         try (SteadyStream stream = SteadyStream.between(left, right)) {

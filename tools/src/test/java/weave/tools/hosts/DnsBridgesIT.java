@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
+import weave.testkit.Soak;
 
 /** The DNS server beside the host's other resolvers, and {@code weave attach --resolv-conf}. */
 class DnsBridgesIT {
@@ -52,6 +53,7 @@ class DnsBridgesIT {
         host.terminate();
     }
 
+    @Soak
     @Test
     void shouldFallBackAndKeepItsSocketsInAHandoverWhenAStubResolverIsFirst() throws Exception {
         Host host = lab.host("stub");
@@ -82,6 +84,7 @@ class DnsBridgesIT {
         }
     }
 
+    @Soak
     @Test
     void shouldReportAndRetryWhenAnotherResolverHasTheAddress() throws Exception {
         Host host = lab.host("late");
@@ -144,6 +147,7 @@ class DnsBridgesIT {
         host.terminate();
     }
 
+    @Soak
     @Test
     void shouldRouteToTheServerWhenItListensOnAnotherAddress() throws IOException {
         Host host = lab.host("launched");

@@ -49,6 +49,7 @@ class DockerHistoryIT {
         }
     }
 
+    @Soak
     @Test
     void shouldKeepAnAttachmentWhenItsContainerLeavesANetworkAfterALiveRestore()
             throws IOException {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Containers of a real Docker. */
 @Privileged
@@ -116,6 +117,7 @@ class DockerIT {
     }
 
     /** As side-cars do: {@code --net=container:app}. */
+    @Soak
     @Test
     void shouldKeepAddressesAsLongAsOneContainerOfANamespaceRuns() throws Exception {
         Host host = lab.host("one");
@@ -153,6 +155,7 @@ class DockerIT {
     }
 
     /** By what others know of them, whom a policy concerns is found out on every host. */
+    @Soak
     @Test
     void shouldTellOtherHostsOfContainers() throws Exception {
         Host host = lab.host("one");

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace.Result;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Containers of a real Docker that nobody attaches by hand. */
 @Privileged
@@ -140,6 +141,7 @@ class DockerJoinIT {
     }
 
     /** Whoever starts it past the proxy has it wait for as long as it takes. */
+    @Soak
     @Test
     void shouldHaveAllProgramsOfAContainerWait() throws Exception {
         Host host = lab.host("one");
@@ -161,6 +163,7 @@ class DockerJoinIT {
         }
     }
 
+    @Soak
     @Test
     void shouldAttachManyAtOnce() throws Exception {
         Host host = lab.host("one");
@@ -181,7 +184,9 @@ class DockerJoinIT {
         }
     }
 
+    @Soak
     @Tag(Sid.TAG)
+    @Tag(Sid.ALSO_INSTALLED)
     @Test
     void shouldGiveContainersNamesOnAllHosts() throws Exception {
         Host one = lab.host("one").keepMounts();
@@ -307,6 +312,7 @@ class DockerJoinIT {
     }
 
     /** Says why once, and tries again. */
+    @Soak
     @Test
     void shouldAttachContainersWhenWhatTheyWishIsFree() throws Exception {
         Host host = lab.host("one");

@@ -6,8 +6,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** DNS names follow what Docker does to containers, whether or not the daemon sees the events. */
+@Soak
 @Privileged
 class DockerNamesIT {
     private static final String WEAVE = "--network=weave";

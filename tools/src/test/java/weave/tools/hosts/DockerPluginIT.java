@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 import weave.testkit.Vectors;
 import weave.tools.support.http.BareHttp;
 import weave.tools.support.http.HttpAddress;
@@ -75,6 +76,7 @@ class DockerPluginIT {
         }
     }
 
+    @Soak
     @Test
     void shouldDetachANetworksContainersWhenTheHostIsReset() throws Exception {
         Host host = lab.host("one").keepMounts();

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 import weave.tools.docker.proxy.Admission;
 import weave.tools.docker.proxy.DockerProxy;
 import weave.tools.docker.proxy.Interceptor;
@@ -74,6 +75,7 @@ class DockerProxyIT {
         }
     }
 
+    @Soak
     @Test
     void shouldShowTheSameOfContainersAndImages() throws Exception {
         Host host = lab.host("one");
@@ -285,7 +287,9 @@ class DockerProxyIT {
     }
 
     /** Newer clients build by way of connections that turn into another protocol. */
+    @Soak
     @Tag(Sid.TAG)
+    @Tag(Sid.ALSO_INSTALLED)
     @Test
     void shouldBuildAndAttachServicesOfAComposeFile() throws Exception {
         Host host = lab.host("one").keepMounts();

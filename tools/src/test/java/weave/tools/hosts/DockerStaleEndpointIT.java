@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** To remove a stale endpoint, the daemon renames its stopped container and renames it back. */
 @Privileged
@@ -36,6 +37,7 @@ class DockerStaleEndpointIT {
         }
     }
 
+    @Soak
     @Test
     void shouldRestoreTheNameWhenTheDaemonWasKilledBetweenTheRenames() throws IOException {
         Host host = lab.host("one").keepMounts();
@@ -52,6 +54,7 @@ class DockerStaleEndpointIT {
         }
     }
 
+    @Soak
     @Test
     void shouldRestoreTheNameBeforeExitingWhenTerminatedBetweenTheRenames() throws IOException {
         Host host = lab.host("one").keepMounts();

@@ -88,6 +88,8 @@ class DockerSwarmIT {
         }
     }
 
+    @Soak
+    @Tag(Sid.ALSO_INSTALLED)
     @Test
     void shouldJoinTheContainersOfAService() {
         formSwarm();

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** The host on its own switch, and those outside who go through it. */
 @Privileged
@@ -152,6 +153,7 @@ class ExposeIT {
         one.namespace().run(("iptables -t nat -D " + rule).split(" ")).orFail();
     }
 
+    @Soak
     @ParameterizedTest
     @ValueSource(strings = {"iptables-nft", "iptables-legacy"})
     @DirtiesLab

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 import weave.tools.flows.model.FlowReport.Gap;
 
 /** Flows between containers on real daemons. */
@@ -66,9 +67,14 @@ class FlowsIT {
         client.awaitReaches(server, Host.SOON);
     }
 
+    @Test
+    void shouldCountEachConnectionOnceWhenVxlanCarriesTenThousand() throws Exception {
+        shouldCountEachConnectionOnceWhenThereIsNoPolicy(10_000, "--datapath=vxlan");
+    }
+
+    @Soak
     @ParameterizedTest
     @CsvSource({
-        "10000,--datapath=vxlan",
         "1000,--datapath=sleeve",
         "100,--datapath=xdp --uplink=eth0",
         "1000,--direct-routing"
@@ -200,6 +206,7 @@ class FlowsIT {
         assertFlows(host, "", line(client, server, "50/0"));
     }
 
+    @Soak
     @Test
     void shouldForwardAndReportAGapWhenAHostMayNotUseBpf() throws Exception {
         cable();

@@ -10,9 +10,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 import weave.tools.packaged.BuiltPackage;
 
 /** The container image, built of the package that there is. */
+@Soak
 @Privileged
 class ImageIT {
     private static final long BYTES_MAX = 150_000_000;

@@ -18,6 +18,7 @@ import weave.gossip.mesh.AddressText;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** The containers of one host are dual-stack, and those of the other IPv6-only. */
 @Privileged
@@ -220,6 +221,7 @@ class Ipv6AddressesIT {
         assertContains("10.33.11.2", dual.get("/ip"));
     }
 
+    @Soak
     @Test
     void shouldServeDnsAtAnExposedAddressWhenTheBridgeHasLostIt() {
         Host host = lab.host("rebooted");
@@ -262,6 +264,7 @@ class Ipv6AddressesIT {
         assertEquals("10.33.9.2\n", dig(client, "10.33.9.2", "second.weave.local"));
     }
 
+    @Soak
     @Test
     void shouldLeaveContainersAloneAndReportDifferencesWhenIpv6IsEnabledLater() {
         Host late = lab.host("late");

@@ -22,6 +22,7 @@ import weave.testkit.Soak;
 class Ipv6PeersIT {
     @RegisterExtension final Lab lab = Lab.sleeve();
 
+    @Soak
     @Test
     void shouldReconnectWhenADaemonWithAnIpv6HostHandsOver() {
         Host one = lab.host("one", Lab.Stack.DUAL);
@@ -100,6 +101,7 @@ class Ipv6PeersIT {
         docked.namespace().run("ping", "-nc1", one.address()).orFail();
     }
 
+    @Soak
     @Test
     void shouldCarryFramesOverTcpWhenUdpIsBlocked() throws Exception {
         Host one = lab.host("one", Lab.Stack.IPV6);

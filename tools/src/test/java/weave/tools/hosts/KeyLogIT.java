@@ -25,8 +25,14 @@ class KeyLogIT {
 
     @RegisterExtension final Lab lab = Lab.sleeve();
 
+    @Test
+    void shouldShowWhatIsEncryptedWhenTheCipherIsTheDefault() throws IOException {
+        shouldShowWhatIsEncryptedWhenKeysAreLogged("auto", Lab.Stack.IPV4);
+    }
+
+    @Soak
     @ParameterizedTest
-    @CsvSource({"auto, IPV4", "aes-256-gcm, IPV6", "secretbox, IPV4"})
+    @CsvSource({"aes-256-gcm, IPV6", "secretbox, IPV4"})
     void shouldShowWhatIsEncryptedWhenKeysAreLogged(String cipher, Lab.Stack stack)
             throws IOException {
         Host one = lab.host("one", stack);

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 import weave.tools.kubernetes.FakeApiServer;
 import weave.tools.kubernetes.FakeCluster;
 import weave.tools.kubernetes.ManifestPermissions;
@@ -100,6 +101,7 @@ class KubernetesIT {
                 () -> cluster.all("/api/v1/namespaces/default/events/nopassword.").size() == 1);
     }
 
+    @Soak
     @Test
     void shouldFindItsPeersWhileTheApiServerIsAway() throws Exception {
         Host one = lab.host("one");
@@ -147,6 +149,7 @@ class KubernetesIT {
         assertEquals("", agreed.join());
     }
 
+    @Soak
     @Test
     void shouldInheritTheAddressesOfANodeThatWasRemoved() throws Exception {
         Host one = lab.host("one");
@@ -186,6 +189,7 @@ class KubernetesIT {
         assertEquals(2, heirs.split("node three is gone").length, heirs);
     }
 
+    @Soak
     @Test
     void shouldHaveNoMoreConnectionsThanItsSettingAllows() throws Exception {
         Host one = lab.host("one").with("CONN_LIMIT", "1");

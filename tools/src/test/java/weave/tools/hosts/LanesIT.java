@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Sleeve's lanes between real daemons, observed and disturbed on their switch. */
 @Privileged
@@ -59,8 +60,15 @@ class LanesIT {
         left.awaitReaches(right, Host.SOON);
     }
 
+    @Test
+    void shouldSpreadEncryptedFlowsOverSourcePortsWhenThereAreThreeQueues() throws Exception {
+        shouldSpreadEncryptedFlowsOverSourcePortsWhenTrafficIsBulk(
+                "aes-256-gcm", Lab.Stack.IPV6, 3);
+    }
+
+    @Soak
     @ParameterizedTest
-    @CsvSource({"auto, IPV4, 1", "aes-256-gcm, IPV6, 3", "secretbox, IPV4, 2"})
+    @CsvSource({"auto, IPV4, 1", "secretbox, IPV4, 2"})
     void shouldSpreadEncryptedFlowsOverSourcePortsWhenTrafficIsBulk(
             String cipher, Lab.Stack stack, int queues) throws Exception {
         Path keys = lab.folder().resolve("keys.log");
@@ -133,6 +141,7 @@ class LanesIT {
         return host.metric("weave_dataplane_drops_total{reason=\"" + reason + "\"}");
     }
 
+    @Soak
     @Test
     void shouldKeepEveryFlowGoingWhenLanesFail() throws Exception {
         start(Lab.Stack.IPV4, List.of(), List.of());
@@ -158,6 +167,7 @@ class LanesIT {
         }
     }
 
+    @Soak
     @Test
     void shouldReportTheConnectionWhenOnlyTheMainPortFails() throws Exception {
         start(Lab.Stack.IPV4, List.of(), List.of());
@@ -172,6 +182,7 @@ class LanesIT {
         }
     }
 
+    @Soak
     @Test
     void shouldKeepOneLaneWhenThePathHasNat() throws Exception {
         plug(Lab.Stack.IPV4);
@@ -187,6 +198,7 @@ class LanesIT {
         assertEquals(0, one.metric(ON_LANES) + two.metric(ON_LANES));
     }
 
+    @Soak
     @Test
     void shouldUseTheLowerNumberWhenTheFlagsDiffer() throws Exception {
         start(Lab.Stack.IPV4, List.of(), List.of("--lanes=4"));

@@ -19,6 +19,7 @@ import weave.testkit.Privileged;
 import weave.testkit.Soak;
 
 /** Policy files at the documented limit, in the daemon and the command with their real heaps. */
+@Soak
 @Privileged
 class LargePolicyFileIT {
     private static final int LENGTH_MAX = 64 << 20;
@@ -137,7 +138,6 @@ class LargePolicyFileIT {
         assertTrue(verdict.contains("no mistake"), verdict);
     }
 
-    @Soak
     @ParameterizedTest
     @EnumSource
     void shouldReplaceOneFileAtTheLimitWithAnother(Shape shape) throws Exception {
@@ -153,7 +153,6 @@ class LargePolicyFileIT {
     /**
      * The kernel keeps the entries of the last but one file; the heap has no room for its rules.
      */
-    @Soak
     @Test
     void shouldKeepRunningWhenAFileAtTheLimitIsReplacedTwice() throws IOException {
         Host host = startWithContainer();
@@ -162,7 +161,6 @@ class LargePolicyFileIT {
         }
     }
 
-    @Soak
     @Test
     void shouldCutContainersOffWhenTheirPoliciesNameTooManyRanges() throws IOException {
         Host host = startWithContainer();
@@ -178,7 +176,6 @@ class LargePolicyFileIT {
         Await.until("the limit", LOADING, () -> host.get("/policy").contains("400000 peers"));
     }
 
-    @Soak
     @Test
     void shouldKeepRunningWhenAFileNeedsTooMuchMemory() throws IOException {
         Host host = startWithContainer();

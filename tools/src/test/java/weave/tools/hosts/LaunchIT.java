@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** The daemon in the background: started, kept alive, stopped and removed by the command. */
 @Privileged
@@ -139,6 +140,7 @@ class LaunchIT {
                 result.stderr());
     }
 
+    @Soak
     @Test
     void shouldGoOnWithItsPeersAfterAKillAndForgetThemAfterAStop() throws IOException {
         launch("198.51.100.1").orFail();
@@ -177,6 +179,7 @@ class LaunchIT {
         assertTrue(again.stderr().contains("there is nothing to remove"), again.stderr());
     }
 
+    @Soak
     @Test
     void shouldCleanUpAfterADeadDaemonWhenForced() throws IOException {
         launch("--no-restart").orFail();
@@ -201,6 +204,7 @@ class LaunchIT {
         assertEverythingIsGone(box);
     }
 
+    @Soak
     @Test
     void shouldSayWhatAResetLeavesAndNotStartAgain() throws IOException {
         String supervisor = launch().orFail().strip();

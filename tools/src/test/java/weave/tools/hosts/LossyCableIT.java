@@ -18,6 +18,7 @@ import weave.tools.cable.LossyCable;
  * Two hosts with a container each on a cable that loses frames and mixes up their order, or does
  * not; with offloads, without, and one each; in clear and encrypted.
  */
+@Soak
 @Privileged
 class LossyCableIT {
     private static final Damage DAMAGE = new Damage(0.02, 0.1);
@@ -51,7 +52,6 @@ class LossyCableIT {
         assertCarried(offloadsOne, offloadsTwo, password, mtu);
     }
 
-    @Soak
     @ParameterizedTest
     @CsvSource({
         "on, on, a password",

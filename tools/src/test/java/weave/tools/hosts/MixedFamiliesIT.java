@@ -28,6 +28,7 @@ class MixedFamiliesIT {
     private Host six;
     private List<Container> containers;
 
+    @Soak
     @Test
     void shouldCarryAndShowBothFamiliesWhenThereIsNoPassword() throws Exception {
         connect("", "auto");

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Following each remedy about MTUs clears its finding, and raises no other. */
 @Privileged
@@ -79,6 +80,7 @@ class MtuAdviceIT {
         return all.getFirst();
     }
 
+    @Soak
     @Test
     void shouldAdviseAWiderPathWhenALowerMtuWouldDisableIpv6() {
         connect(1280, IPV6);

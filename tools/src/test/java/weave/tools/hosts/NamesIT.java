@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Names that containers of Docker's and hosts have by being attached, as people use them. */
 @Privileged
@@ -91,6 +92,7 @@ class NamesIT {
     }
 
     /** A new version takes over from the old one, which ends when nobody asks for it any more. */
+    @Soak
     @Test
     void shouldSwapAServiceWhileItIsUsed() {
         start();
@@ -116,6 +118,7 @@ class NamesIT {
         awaitName(one, "web");
     }
 
+    @Soak
     @Test
     void shouldServeAnotherDomainAndOnlyNamesInIt() {
         start("--dns-domain=foo.bar.", "--dns-ttl=10");

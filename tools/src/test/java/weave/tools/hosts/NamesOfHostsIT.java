@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Names while hosts come, die, return, and lose sight of each other. */
 @Privileged
@@ -44,6 +45,7 @@ class NamesOfHostsIT {
         return Long.parseLong(status.replaceAll("(?s).*Entries: (\\d+).*", "$1"));
     }
 
+    @Soak
     @Test
     void shouldFollowHostsThatDieAndReturn() {
         Host one = lab.host("one");
@@ -89,6 +91,7 @@ class NamesOfHostsIT {
         awaitEntries(one, 2);
     }
 
+    @Soak
     @Test
     void shouldPassNamesOnWhereHostsAreNotAllConnected() {
         Host one = lab.host("one");

@@ -89,6 +89,7 @@ class NatMatrixIT {
                 hub.get("/status/peers").contains("192.168."), "no private address is gossiped");
     }
 
+    @Soak
     @Test
     void shouldMoveToThePrivatePathWhenPublicAddressesWorkToo() {
         Internet.Site cloud = internet.addSite(Internet.Nat.UNFILTERED);

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Hosts of which some cannot reach some others, whoever is to blame. */
 @Privileged
@@ -54,6 +55,7 @@ class PartialMeshIT {
     }
 
     /** As behind a translator of addresses: what cannot be called may call. */
+    @Soak
     @Test
     void shouldConnectFromTheSideThatCan() {
         Host existing = lab.host("existing");

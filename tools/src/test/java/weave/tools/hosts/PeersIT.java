@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Whom a host connects to, and how it was told. */
 @Privileged
@@ -45,6 +46,7 @@ class PeersIT {
         Await.until("the connection is gone", Host.SOON, () -> one.connections().isEmpty());
     }
 
+    @Soak
     @Test
     void shouldKnowPeersByTheirNames() throws IOException {
         Host one = lab.host("one");
@@ -84,6 +86,7 @@ class PeersIT {
         assertTrue(one.get("/status").contains(trouble), one.get("/status"));
     }
 
+    @Soak
     @Test
     void shouldSayOnBothSidesWhichHostBlocksUdp() {
         Host one = lab.host("one");
@@ -163,6 +166,7 @@ class PeersIT {
                 () -> one.namespace().run(ask).stdout().contains("Service: router"));
     }
 
+    @Soak
     @Test
     void shouldComeBackWhenTheUnderlayWasDown() {
         Host one = lab.host("one");

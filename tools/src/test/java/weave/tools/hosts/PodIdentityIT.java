@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 import weave.tools.kubernetes.FakePolicyObjects.Kind;
 
 /** Policies apply to pods whose port has no name, or whose address the API server lacks. */
@@ -74,6 +75,7 @@ class PodIdentityIT {
                 () -> host.get("/policy").contains(text));
     }
 
+    @Soak
     @Test
     void shouldEnforcePoliciesWhenWeaveNetAttachedThePods() throws Exception {
         Host one = lab.host("one");

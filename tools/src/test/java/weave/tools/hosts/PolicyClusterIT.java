@@ -11,8 +11,6 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Privileged;
 import weave.testkit.Soak;
 import weave.tools.policy.PolicyCase;
@@ -36,10 +34,15 @@ class PolicyClusterIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"vxlan", "sleeve"})
-    void shouldLetPassWhatTheClusterAllowsAndNothingElse(String datapath) throws Exception {
-        assertVerdicts(datapath, datapath);
+    @Test
+    void shouldLetPassOnlyWhatTheClusterAllowsWhenVxlanCarries() throws Exception {
+        assertVerdicts("vxlan", "vxlan");
+    }
+
+    @Soak
+    @Test
+    void shouldLetPassOnlyWhatTheClusterAllowsWhenSleeveCarries() throws Exception {
+        assertVerdicts("sleeve", "sleeve");
     }
 
     @Soak

@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 import weave.tools.kubernetes.FakePolicyObjects.Kind;
 
 /** Network policy while daemons are killed, started again, and replaced by others. */
@@ -31,9 +31,18 @@ class PolicyRestartIT {
         api.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"vxlan", "sleeve"})
-    void shouldForbidAndAllowTheSameWhoeverRunsTheDaemon(String datapath) throws Exception {
+    @Test
+    void shouldKeepVerdictsThroughRestartsWhenVxlanCarries() throws Exception {
+        assertVerdictsThroughRestarts("vxlan");
+    }
+
+    @Soak
+    @Test
+    void shouldKeepVerdictsThroughRestartsWhenSleeveCarries() throws Exception {
+        assertVerdictsThroughRestarts("sleeve");
+    }
+
+    private void assertVerdictsThroughRestarts(String datapath) throws Exception {
         Host one = lab.host("one");
         Host two = lab.host("two");
         lab.cable(one, two);

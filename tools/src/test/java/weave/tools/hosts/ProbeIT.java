@@ -158,6 +158,7 @@ class ProbeIT {
                 + shell(two, "ip -o link | cut -d' ' -f2");
     }
 
+    @Soak
     @Test
     void shouldBlameNothingAndLeaveNothingWhenTheHostsAreHealthy() throws Exception {
         startHosts();

@@ -90,6 +90,7 @@ class RefusalsIT {
         assertFalse(one.connectedTo(other));
     }
 
+    @Soak
     @Test
     void shouldGiveUpAPeerAndTakeItBackWhenItStopsAnswering() {
         assertGivenUpAndTakenBack(Lab.SHORT_TIMERS);

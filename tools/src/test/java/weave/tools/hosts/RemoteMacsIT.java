@@ -25,6 +25,7 @@ import weave.testkit.Soak;
  * Broadcasts from another host while a daemon starts. Each has a new source MAC, so no later frame
  * corrects what the daemon learns from it.
  */
+@Soak
 @Privileged
 class RemoteMacsIT {
     private static final int PAUSE_MILLIS = 20;
@@ -40,7 +41,6 @@ class RemoteMacsIT {
         verify("--datapath=vxlan");
     }
 
-    @Soak
     @InKernelLab
     @ParameterizedTest
     @ValueSource(strings = {"--datapath=odp", "--datapath=odp --no-bridged-fastdp"})

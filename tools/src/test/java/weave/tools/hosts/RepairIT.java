@@ -64,6 +64,7 @@ class RepairIT {
         damage(6);
     }
 
+    @Soak
     @Test
     void shouldRepairAndReleaseWhenIptablesAndDockerHang() throws Exception {
         Host host = lab.host("one");

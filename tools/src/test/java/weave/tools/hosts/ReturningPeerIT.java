@@ -1,8 +1,10 @@
 package weave.tools.hosts;
 
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** A returning peer, on the VXLAN datapath. */
+@Soak
 @Privileged
 class ReturningPeerIT extends ReturningPeerCases {
     @Override

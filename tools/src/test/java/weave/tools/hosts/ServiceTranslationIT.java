@@ -70,6 +70,7 @@ class ServiceTranslationIT {
         verifyAll("vxlan", true);
     }
 
+    @Soak
     @Test
     void shouldTranslateWhenPolicyIsOffAndSleeveCarriesTheFrames() throws Exception {
         startCluster("sleeve", false);

@@ -10,6 +10,9 @@ import java.util.Optional;
 final class Sid {
     static final String TAG = "sid";
 
+    /** Marks a soak test with {@link #TAG} that also runs with the installed programs. */
+    static final String ALSO_INSTALLED = "installed";
+
     /** The unpacked {@code /usr}; empty in the gate. */
     static final Optional<Path> USR =
             Optional.ofNullable(System.getenv("WEAVED_SID")).map(Path::of);

@@ -35,6 +35,7 @@ class TcpFallbackIT {
         alternate("sleeve", PASSWORD, "--datapath=sleeve", "--queues=2", "--threads=dedicated");
     }
 
+    @Soak
     @Test
     void shouldPreferARelayWhenItHasUdp() {
         List<Host> hosts = List.of(lab.host("left"), lab.host("right"), lab.host("relay"));

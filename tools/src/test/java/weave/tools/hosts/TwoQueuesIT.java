@@ -1,8 +1,10 @@
 package weave.tools.hosts;
 
 import java.util.List;
+import weave.testkit.Soak;
 
 /** As on a machine with 8 cores, in clear. */
+@Soak
 class TwoQueuesIT extends QueuesCases {
     @Override
     List<String> flags() {

@@ -162,6 +162,7 @@ abstract class UnattendedCases {
         assertDropped(heir, thawedVault, PORT);
     }
 
+    @Soak
     @Test
     void shouldResumeForwardingWhenAnOutageOutlastsTheKernelsEntries() {
         List<Host> hosts = mesh("steady", "restarted", "away");

@@ -16,11 +16,13 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.InKernelLab;
+import weave.testkit.Soak;
 
 /**
  * Two hosts without a bridge: two containers each on ports of Open vSwitch's datapath. In the lab a
  * start takes long, so all tests share the hosts, one after the other.
  */
+@Soak
 @InKernelLab
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

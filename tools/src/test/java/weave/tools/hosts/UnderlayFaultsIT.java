@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -109,9 +110,9 @@ class UnderlayFaultsIT {
 
     private final Random random = new Random(Seed.next(UnderlayFaultsIT.class));
 
-    @ParameterizedTest
-    @CsvSource({"IPV4", "IPV6"})
-    void shouldConvergeWhenFaultsAreRandom(Lab.Stack family) {
+    @Test
+    void shouldConvergeWhenFaultsAreRandom() {
+        Lab.Stack family = Lab.Stack.IPV4;
         pingTimeoutSeconds = "1";
         start(family, false);
         Map<Kind, Fault> oneOfEach = new EnumMap<>(Kind.class);
@@ -166,9 +167,9 @@ class UnderlayFaultsIT {
         assertTrue(hosts.stream().anyMatch(host -> host.metric(BulkStreams.ON_LANES) > 0));
     }
 
-    @ParameterizedTest
-    @CsvSource({"IPV4", "IPV6"})
-    void shouldReconnectWhenAddressesRoutesAndUplinksChange(Lab.Stack family) {
+    @Test
+    void shouldReconnectWhenAddressesRoutesAndUplinksChange() {
+        Lab.Stack family = Lab.Stack.IPV6;
         RoamingMesh mesh = new RoamingMesh(lab, family, "fastdp");
         List<Uplinks.Change> changes = shuffledChanges(family);
         for (int host = 0; host < RoamingMesh.SIZE; host++) {

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Underlays with other MTUs than usual. */
 @Privileged
@@ -46,6 +47,7 @@ class UnderlayMtuIT {
     }
 
     /** The sender learns by ICMP of what only the relay knows. */
+    @Soak
     @Test
     void shouldTellTheSenderWhenAFurtherHopIsNarrow() throws Exception {
         Host one = lab.host("one");
@@ -66,6 +68,7 @@ class UnderlayMtuIT {
     }
 
     /** As behind a router whose MTU has changed and whose refusals are filtered. */
+    @Soak
     @Test
     void shouldFindTheMtuAgainWhenThePathNarrowsInSilence() throws Exception {
         Host one = lab.host("one");

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /**
  * What the uplinks of two hosts go by changes while containers talk: addresses, routes, the MAC,
@@ -110,6 +111,7 @@ class UplinkChangesIT {
         Traffic.tcpBothWays(left, right, TRANSFER_BYTES);
     }
 
+    @Soak
     @Test
     void shouldFollowAnotherGateway() throws Exception {
         NetworkNamespace first = router(FIRST_ROUTER);
@@ -163,6 +165,7 @@ class UplinkChangesIT {
         return Long.parseLong(counts.replaceAll("(?s).*IpForwDatagrams\\s+(\\d+).*", "$1"));
     }
 
+    @Soak
     @Test
     void shouldFollowAnotherMac() throws Exception {
         two.namespace().run("sysctl", "-qw", "net.ipv4.conf.uplink0.arp_notify=1").orFail();
@@ -177,6 +180,7 @@ class UplinkChangesIT {
     }
 
     /** A wider path is found only by a later search, so until then either MTU is right. */
+    @Soak
     @Test
     void shouldFollowTheMtuDownAndUp() throws Exception {
         for (int mtu : new int[] {LOWER_MTU, Lab.ETHERNET_MTU}) {

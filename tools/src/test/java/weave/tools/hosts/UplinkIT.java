@@ -120,6 +120,7 @@ class UplinkIT {
     }
 
     /** The kernel's VXLAN comes to user space, and the kernel takes what user space sends. */
+    @Soak
     @ParameterizedTest
     @CsvSource({
         "xdp, --datapath=vxlan",
@@ -185,6 +186,7 @@ class UplinkIT {
      * Names and numbers of queues are such that by AF_XDP each receives at a queue of the card
      * whose thread is not that of its neighbour.
      */
+    @Soak
     @ParameterizedTest
     @CsvSource({
         "xdp --queues=2 --threads=dedicated, xdp --queues=4 --threads=shared",
@@ -230,6 +232,7 @@ class UplinkIT {
         return sum;
     }
 
+    @Soak
     @Test
     void shouldSayThatTheCardHasFewerQueuesThanWanted() throws Exception {
         start("xdp --queues=8 --threads=shared", "sockets");
@@ -244,6 +247,7 @@ class UplinkIT {
     }
 
     /** Datagrams of several frames, and a relay with an uplink on one side and a socket beyond. */
+    @Soak
     @Test
     void shouldCarryJumboFramesAndRelay() throws Exception {
         carryJumboFramesAndRelay(2);
@@ -287,6 +291,7 @@ class UplinkIT {
         two.namespace().ip("link set uplink0 mtu " + mtu);
     }
 
+    @Soak
     @Test
     void shouldGoOnWhenTheInterfaceGoesAndComesUnderLoad() throws Exception {
         start("xdp", "xdp");

@@ -19,6 +19,7 @@ import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 import weave.xdp.socket.ChunkSize;
 import weave.xdp.socket.Umem;
 import weave.xdp.socket.XdpSocket;
@@ -114,6 +115,7 @@ class UplinkLossIT {
         assertContains(one.weave("check").stdout(), "warn  uplink        " + last);
     }
 
+    @Soak
     @Test
     void shouldReportAndKeepTheModeWhenItIsForced() throws Exception {
         start(XDP, UPLINK, "--xdp-mode=copy");
@@ -132,6 +134,7 @@ class UplinkLossIT {
         assertContains(one.get("/metrics"), "weave_uplink_losing 1");
     }
 
+    @Soak
     @Test
     void shouldKeepTheModeWhenItIsOverloaded() throws Exception {
         start(XDP, UPLINK);

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** {@code weave-bench serve} and {@code hosts}, for function only. */
 @Privileged
@@ -56,6 +57,7 @@ class WeaveBenchHostsIT {
         return client.traces() + server.traces();
     }
 
+    @Soak
     @Test
     void shouldMeasureTheInstallationAndAVariantAndChangeNothingWhenVxlanIsBlocked() {
         run(two, "iptables -I INPUT -p udp --dport 6784 -j DROP");
@@ -86,6 +88,7 @@ class WeaveBenchHostsIT {
         assertTrue(one.connectedTo(two));
     }
 
+    @Soak
     @Test
     void shouldNameOffloadsMtuAndBuffersWhenTheyArePlantedOnIpv6() {
         run(one, "ethtool -K eth0 tso off");
@@ -110,6 +113,7 @@ class WeaveBenchHostsIT {
         }
     }
 
+    @Soak
     @Test
     void shouldCleanUpBothHostsWhenTheClientIsInterrupted() {
         String before = traces();
@@ -131,6 +135,7 @@ class WeaveBenchHostsIT {
         Await.until(() -> before + "is now\n" + traces(), Host.SOON, () -> traces().equals(before));
     }
 
+    @Soak
     @Test
     void shouldCleanUpBothHostsWhenTheServerIsKilled() {
         String before = traces();

@@ -19,6 +19,7 @@ import weave.testkit.Soak;
 class WeaveBenchRunsIT {
     @RegisterExtension final BenchRun bench = new BenchRun();
 
+    @Soak
     @Test
     void shouldTellTheKernelMacAddressesBesideBridge() throws Exception {
         bench.start("macs", "--addresses=1000", "--rounds=1");
@@ -27,6 +28,7 @@ class WeaveBenchRunsIT {
         assertTrue(BenchRun.median(figures, "bridge -batch", "macs") > 0, bench::output);
     }
 
+    @Soak
     @Test
     void shouldAddContainersBesideTheStandardPlugins() throws Exception {
         bench.start("cni", "--pods=3", "--rounds=1");

@@ -160,6 +160,7 @@ abstract class ZeroCopyCases {
         assertNoStepDown();
     }
 
+    @Soak
     @Test
     void shouldKeepZeroCopyWhenABondBelowAVlanFailsOver() throws Exception {
         bond("active-backup");

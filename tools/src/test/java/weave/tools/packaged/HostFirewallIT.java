@@ -25,6 +25,7 @@ import weave.testkit.Privileged;
 import weave.testkit.Soak;
 
 /** The findings about firewalld and ufw, their remedies, and the operator's own configuration. */
+@Soak
 @Privileged
 class HostFirewallIT {
     private static final String CONTAINERS = "FirewallBlocksContainers";
@@ -89,7 +90,6 @@ class HostFirewallIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"nft", "legacy"})
-    @Soak
     void shouldClearTheFindingsOfUfwWhenTheirRemediesAreFollowed(String variant) {
         host.run(
                 "for p in iptables ip6tables; do update-alternatives --set $p /usr/sbin/$p-%s; done"
@@ -114,7 +114,6 @@ class HostFirewallIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"nftables", "iptables"})
-    @Soak
     void shouldKeepTheOperatorsZoneWhenTheBridgeIsInIt(String backend) {
         host.run(
                 "sed -i 's/^FirewallBackend=.*/FirewallBackend=%s/' /etc/firewalld/firewalld.conf; "
@@ -140,7 +139,6 @@ class HostFirewallIT {
     }
 
     @Test
-    @Soak
     void shouldNotReloadWhenThatWouldReopenAService() {
         host.run(START_FIREWALLD + "firewall-cmd --remove-service=ssh; " + INSTALL + ATTACH);
         assertTrue(awaitFinding(CONTAINERS).contains("zone public, services ssh"));
@@ -150,7 +148,6 @@ class HostFirewallIT {
     }
 
     @Test
-    @Soak
     void shouldCreateAndRemoveTheZoneWhenFirewalldIsInstalledLater() {
         host.run("dpkg -P firewalld; rm -rf /etc/firewalld; " + INSTALL + ATTACH);
         host.run("dpkg -i /tmp/firewalld_*.deb; " + START_FIREWALLD);
@@ -161,7 +158,6 @@ class HostFirewallIT {
     }
 
     @Test
-    @Soak
     void shouldGiveTheCommandsWhenTheDaemonCannotReachFirewalld() {
         host.run(
                 """
@@ -182,7 +178,6 @@ class HostFirewallIT {
 
     @ParameterizedTest
     @ValueSource(strings = {START_FIREWALLD, START_UFW})
-    @Soak
     void shouldResolveNamesWhenDockerRunsTheContainers(String firewall) {
         host.run(
                 firewall

@@ -23,6 +23,7 @@ import weave.testkit.Privileged;
 import weave.testkit.Soak;
 
 /** The README's quick start on a host with firewalld and systemd-resolved, and one with ufw. */
+@Soak
 @Privileged
 class HostSoftwareIT {
     private static final String RESOLVED =
@@ -105,7 +106,6 @@ class HostSoftwareIT {
     }
 
     @Test
-    @Soak
     void shouldCarryBothFamiliesWhenTheFirewallsRestartInTheOtherOrder() throws IOException {
         host1.run(INSTALL + IPV6 + "systemctl restart weaved");
         await(host1, "test -e /etc/firewalld/policies/weaved-out.xml");
@@ -135,7 +135,6 @@ class HostSoftwareIT {
     }
 
     @Test
-    @Soak
     void shouldCapturePlaintextWhenTheHostsHaveNotJoined() {
         host1.run(START_FIREWALLD + INSTALL + START_CAPTURE + attach("box1"));
         host1.run("firewall-cmd --add-service=weaved");
@@ -149,7 +148,6 @@ class HostSoftwareIT {
     }
 
     @Test
-    @Soak
     void shouldJoinAgainWhenTheKeyIsLostOrTheMachineIsAClone() {
         host1.run(INSTALL + attach("box1"));
         String join = host1.run("weave invite --reusable 2>/dev/null").strip();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** The Debian package on a machine with systemd, from installation to purge. */
 @Privileged
@@ -103,6 +104,7 @@ class PackageIT {
         machine.run("test -x /usr/lib/cni/portmap");
     }
 
+    @Soak
     @Test
     void shouldRunTheRangesCommandWhenConfinedByTheUnit() {
         machine.run(
@@ -191,6 +193,7 @@ class PackageIT {
                 () -> machine.run(journal).contains("add DeviceAllow=/dev/net/tun rw"));
     }
 
+    @Soak
     @Test
     void shouldRunTheDemoWithoutSourceAndJdk() throws Exception {
         machine.run("mkdir -p /var/tmp/weaved/tools");

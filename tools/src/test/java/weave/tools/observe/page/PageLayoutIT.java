@@ -10,8 +10,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 
 /** Whether everything can be read, on phones and on walls, of small meshes and large ones. */
+@Soak
 @Privileged
 class PageLayoutIT {
     /**

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
+import weave.testkit.Soak;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowReport;
 import weave.tools.support.http.Response;
@@ -190,6 +191,7 @@ class ServiceMapIT {
         assertReadable("names");
     }
 
+    @Soak
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldStayReadableWhenThereAreTwoHundredWorkloads(boolean isOneNamespace)
