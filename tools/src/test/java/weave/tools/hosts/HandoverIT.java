@@ -115,8 +115,7 @@ class HandoverIT {
         requireAllUnaffected();
 
         // No peer can send the other host's workloads to the next daemon.
-        one.kill();
-        two.kill();
+        one.killWith(two);
         two.start(flags);
         two.awaitLogCount("Network policy is on", 3, Host.SOON);
         requireAllUnaffected();

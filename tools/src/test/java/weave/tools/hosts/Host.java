@@ -212,6 +212,13 @@ final class Host implements AutoCloseable {
         awaitExit();
     }
 
+    /** Kills both daemons at once, so that neither reacts to the silence of the other. */
+    void killWith(Host other) {
+        namespace.run("kill", "-KILL", Long.toString(pid()), Long.toString(other.pid())).orFail();
+        awaitExit();
+        other.awaitExit();
+    }
+
     /** Stops the daemon's threads until {@link #resume}. */
     void pause() {
         signal("STOP");
