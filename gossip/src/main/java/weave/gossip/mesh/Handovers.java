@@ -32,7 +32,7 @@ public final class Handovers {
     private boolean isSuccessor;
 
     /** A peer whose record is held for its successor. */
-    private record Awaited(Peer peer, Cancellable timeout) {}
+    private record Awaited(Peer peer, Cancellable timeout, boolean hasConnected) {}
 
     Handovers(
             MeshTimes times,
@@ -95,8 +95,8 @@ public final class Handovers {
         PeerName name = connection.remoteName();
         release(name);
         Peer peer = peers.acquireKnown(name).orElseThrow();
-        Cancellable timeout = loop.schedule(times.successorTimeout(), () -> release(name));
-        awaited.put(name, new Awaited(peer, timeout));
+        awaited.put(
+                name, new Awaited(peer, releaseAfter(times.successorStartTimeout(), name), false));
         return CloseCause.HANDOVER;
     }
 
@@ -106,6 +106,14 @@ public final class Handovers {
     }
 
     void added(MeshConnection connection) {
+        PeerName name = connection.remoteName();
+        Awaited held = awaited.get(name);
+        if (held != null && !held.hasConnected()) {
+            held.timeout().cancel();
+            awaited.put(
+                    name,
+                    new Awaited(held.peer(), releaseAfter(times.successorTimeout(), name), true));
+        }
         if (expedite(connection)) {
             repeatHeartbeat(connection, HEARTBEATS_MAX);
         }
@@ -136,6 +144,10 @@ public final class Handovers {
                         repeatHeartbeat(connection, remaining - 1);
                     }
                 });
+    }
+
+    private Cancellable releaseAfter(long delayNanos, PeerName name) {
+        return loop.schedule(delayNanos, () -> release(name));
     }
 
     private void release(PeerName name) {

@@ -174,7 +174,15 @@ record MeshTimes(int timeScale) {
         return scaled(MINUTES.toNanos(1));
     }
 
-    /** How long a peer that has handed over stays known without a connection. */
+    /**
+     * How long a peer that has handed over stays known without a connection. Its successor has 40 s
+     * to start, and the predecessor resumes after that.
+     */
+    long successorStartTimeout() {
+        return scaled(MINUTES.toNanos(1));
+    }
+
+    /** How long the connections of a successor are expedited once it has begun to connect. */
     long successorTimeout() {
         return scaled(SECONDS.toNanos(10));
     }

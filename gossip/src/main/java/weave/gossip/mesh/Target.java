@@ -22,6 +22,10 @@ final class Target {
     private long intervalNanos;
     private boolean isLost;
     private long lostAtNanos;
+
+    /** Until when a successor may be starting there. */
+    private long successorDueNanos;
+
     private String lastError;
     private PeerName lastPeer = PeerName.NONE;
     private CloseCause lastCause = CloseCause.ORDINARY;
@@ -29,6 +33,7 @@ final class Target {
     /** Makes a target that is to be tried at once. */
     Target(MeshTimes times, long nowNanos) {
         this.times = times;
+        successorDueNanos = nowNanos;
         tryNow(nowNanos);
     }
 
@@ -133,12 +138,23 @@ final class Target {
         } else if (cause == CloseCause.NAME_COLLISION || cause == CloseCause.CLONE) {
             intervalNanos = Math.min(intervalNanos, times.cloneRetryMax());
             backOff(nowNanos, random);
-        } else if (cause == CloseCause.HANDOVER || nowNanos - tryAtNanos > times.retryReset()) {
+        } else if (cause == CloseCause.HANDOVER) {
+            successorDueNanos = nowNanos + times.successorStartTimeout();
+            tryNow(nowNanos);
+        } else if (hasLasted(nowNanos)) {
             tryNow(nowNanos);
         } else {
             backOff(nowNanos, random);
         }
         await(error, cause);
+    }
+
+    /** While a successor starts, a dial waits at its listening socket until the header is late. */
+    private boolean hasLasted(long nowNanos) {
+        long ageNanos = nowNanos - tryAtNanos;
+        boolean awaitsSuccessor = nowNanos - successorDueNanos < 0;
+        return ageNanos > times.retryReset()
+                || (awaitsSuccessor && ageNanos >= times.headerDeadline());
     }
 
     private void await(String error, CloseCause cause) {

@@ -1,5 +1,6 @@
 package weave.gossip.mesh;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import weave.gossip.testkit.InMemoryNetwork;
 import weave.gossip.testkit.VirtualLoop;
 
@@ -52,10 +54,42 @@ class HandoversTest {
     void shouldKeepThePeerOnlyForAWhileWhenNoSuccessorConnects() {
         leave(1, false);
 
-        loop.runSeconds(9);
+        loop.runSeconds(59);
         assertTrue(isKnown());
         loop.runSeconds(3);
         assertFalse(isKnown());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 11, 40, 55})
+    void shouldKeepThePeerUntilSoonAfterTheSuccessorConnectsWhenItStartsLate(int seconds) {
+        leave(1, true);
+        List<Object> removed = new ArrayList<>();
+        others.getFirst().router.onPeersRemoved(removed::addAll);
+        loop.runSeconds(seconds);
+        TestPeer successor = peer(LEAVING);
+        successor.connect(others.getFirst());
+        loop.runSeconds(1);
+        assertEquals(List.of(), removed);
+
+        successor.router.stop();
+        loop.runSeconds(12);
+        assertFalse(isKnown());
+    }
+
+    @Test
+    void shouldRedialAtOnceWhenTheHandshakeWithASlowSuccessorTimesOut() {
+        MeshTimes times = new MeshTimes(1);
+        Target target = new Target(times, 0);
+        target.closed("handover", CloseCause.HANDOVER, 0, random);
+        long now = times.headerDeadline();
+        for (; now < times.successorStartTimeout(); now += times.headerDeadline()) {
+            target.closed("timeout", CloseCause.ORDINARY, now, random);
+            assertEquals(now, target.tryAtNanos());
+        }
+
+        target.closed("timeout", CloseCause.ORDINARY, now, random);
+        assertTrue(target.tryAtNanos() > now);
     }
 
     private void leave(int neighbours, boolean dials) {
