@@ -72,6 +72,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     /** Whether the kernel's path MTU for the neighbour is too small for full frames. */
     private boolean isStackNarrow;
 
+    /** Whether the kernel still carries, although the overlay switch has chosen sleeve. */
+    private boolean isStandByDeferred;
+
     private long nextStackCheckNanos = Long.MIN_VALUE;
     private long heartbeatsSent;
     private long heartbeatsReceived;
@@ -209,6 +212,7 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
 
     void probesLost(boolean areLost, long nowNanos) {
         link.probesLost(areLost, nowNanos);
+        standByIfDue();
     }
 
     void mismatch(String reason, long nowNanos) {
@@ -223,6 +227,7 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         if (direct != null) {
             direct.received(tag, payload);
         }
+        standByIfDue();
     }
 
     void heartbeat(int length, UdpAddress from, long nowNanos) {
@@ -241,13 +246,38 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     }
 
     void carry(boolean carries) {
+        isStandByDeferred = !carries && kernelCarries() && mayDeferStandBy();
         path.publishCarries(carries);
+        if (isStandByDeferred) {
+            return;
+        }
         if (carries && isStackNarrow) {
             carrier.carryPastIpStack(path.remotePeer());
         } else if (carries || !established) {
             carrier.carry(path.remotePeer(), carries);
         } else {
             carrier.standBy(path.remotePeer());
+        }
+    }
+
+    private boolean kernelCarries() {
+        return path.carries() || isStandByDeferred;
+    }
+
+    /**
+     * Sleeve needs the neighbour's daemon, and the kernel path does not. Lost probes end the delay
+     * if the silence has another cause.
+     */
+    private boolean mayDeferStandBy() {
+        return probes != null
+                && link.suspectsStalledDaemon()
+                && (tunnel == null || !tunnel.lacksRules());
+    }
+
+    /** A link that has recovered is about to be chosen again. */
+    private void standByIfDue() {
+        if (isStandByDeferred && !link.isHealthy()) {
+            carry(false);
         }
     }
 
@@ -268,6 +298,7 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
             counts.poll(nowNanos);
         }
         link.onTimer(nowNanos);
+        standByIfDue();
     }
 
     /**
@@ -304,10 +335,11 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
             stopped = true;
             link.stop();
             inherited.clear();
-            if (path.carries() && isStackNarrow && !succeeded) {
+            if (kernelCarries() && isStackNarrow && !succeeded) {
                 // User space no longer sends to this neighbour.
                 carrier.carry(path.remotePeer(), true);
             }
+            isStandByDeferred = false;
             path.publishCarries(false);
             path.counters().close();
             if (direct != null) {

@@ -26,5 +26,8 @@ public final class FastControl {
     /** Reports that a probe of the direct route got no response. */
     public static final int DIRECT_PROBE_LOST = 6;
 
+    /** Acknowledges {@link #HEARTBEAT_MISSED}, and so proves that the sender's daemon runs. */
+    public static final int MISSED_ACK = 7;
+
     private FastControl() {}
 }

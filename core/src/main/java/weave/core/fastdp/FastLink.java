@@ -110,6 +110,9 @@ public final class FastLink {
     /** Why no heartbeats arrive here; {@code null} while they do. */
     private String silence;
 
+    /** Whether a control message has arrived since the silence began. */
+    private boolean respondsOverTcp;
+
     /** Whether heartbeats of full length are missing here. */
     private boolean fullMissed;
 
@@ -167,6 +170,7 @@ public final class FastLink {
         if (stopped || !confirmed) {
             return;
         }
+        respondsOverTcp = true;
         if (tag == FastControl.HEARTBEAT_RECEIVED) {
             missedThere = false;
             if (!established) {
@@ -179,6 +183,9 @@ public final class FastLink {
             judge(nowNanos);
         } else if (tag == FastControl.HEARTBEAT_MISSED && quick) {
             missedThere = true;
+            if (pace == FastPace.REPEATING) {
+                actions.sendControl(FastControl.MISSED_ACK);
+            }
             judge(nowNanos);
         }
     }
@@ -267,6 +274,7 @@ public final class FastLink {
         }
         if (timeout.fires(nowNanos)) {
             silence = String.format(Locale.ROOT, "no heartbeat for %.1f s", patienceNanos() / 1e9);
+            respondsOverTcp = false;
             requests.giveUp();
             miss(nowNanos);
         }
@@ -287,6 +295,15 @@ public final class FastLink {
     /** Whether heartbeats get through in both directions, as far as is known. */
     public boolean isHealthy() {
         return !unhealthy;
+    }
+
+    /**
+     * Whether the neighbour's daemon is silent over TCP too, and nothing else is known against the
+     * path. That daemon may hang, or be exiting, while its kernel forwards.
+     */
+    public boolean suspectsStalledDaemon() {
+        boolean isPathFaulty = missedThere || probesLost || !mismatch.isEmpty();
+        return silence != null && !respondsOverTcp && !isPathFaulty;
     }
 
     /** Whether short heartbeats arrive, and those as long as the longest frame do not. */

@@ -33,6 +33,7 @@ class HeartbeatRequestsTest {
     private IntPredicate isLost = _ -> false;
     private long latencyNanos = MILLI;
     private boolean isUsed = true;
+    private boolean isTcpSilent;
     private int requests;
     private long order;
     private long now;
@@ -41,6 +42,7 @@ class HeartbeatRequestsTest {
         private final long clockOffset;
         private FastLink link;
         private End other;
+        private boolean isMute;
 
         End(long clockOffset) {
             this.clockOffset = clockOffset;
@@ -58,7 +60,7 @@ class HeartbeatRequestsTest {
         @Override
         public void sendHeartbeat(int length) {
             requests += FastHeartbeat.isRequest(length) ? 1 : 0;
-            if (!isLost.test(length)) {
+            if (!isMute && !isLost.test(length)) {
                 deliver(() ->
                         other.link.heartbeatReceived(1, length, UdpAddress.NONE, other.time()));
             }
@@ -71,7 +73,9 @@ class HeartbeatRequestsTest {
 
         @Override
         public void sendControl(int tag) {
-            deliver(() -> other.link.control(tag, other.time()));
+            if (!isTcpSilent) {
+                deliver(() -> other.link.control(tag, other.time()));
+            }
         }
 
         @Override
@@ -192,6 +196,34 @@ class HeartbeatRequestsTest {
         requests = 0;
         run(60 * SECOND);
         assertEquals(0, requests);
+    }
+
+    @Test
+    void shouldSuspectTheDaemonUntilProbesAreLostWhenTcpIsSilentToo() {
+        connect(FastPace.REPEATING);
+        End end = ends.getFirst();
+        isLost = _ -> true;
+        isTcpSilent = true;
+        run(30 * SECOND);
+        assertTrue(end.link.suspectsStalledDaemon());
+
+        end.link.probesLost(true, end.time());
+        assertFalse(end.link.suspectsStalledDaemon());
+    }
+
+    @Test
+    void shouldBlameThePathWithinARoundTripWhenOneDirectionIsCutAndTcpResponds() {
+        connect(FastPace.REPEATING);
+        End deaf = ends.getFirst();
+        deaf.other.isMute = true;
+        while (deaf.link.isHealthy()) {
+            run(MILLI);
+        }
+        assertTrue(deaf.link.suspectsStalledDaemon());
+
+        run(2 * latencyNanos + MILLI);
+        assertFalse(deaf.link.suspectsStalledDaemon());
+        assertFalse(deaf.link.isHealthy());
     }
 
     /** With ESP an end is confirmed only when its key is installed, and it can hear before that. */

@@ -213,6 +213,22 @@ class EspIT {
         assertNothingInClear();
     }
 
+    @Soak
+    @Test
+    @Order(6)
+    void shouldKeepForwardingInEspWhenADaemonHangs() {
+        awaitCarriedBy("fastdp");
+        left.awaitReaches(right, Host.SOON);
+        try {
+            one.pauseUntilMissedBy(two);
+            right.awaitReaches(left, Host.SOON);
+        } finally {
+            one.resume();
+        }
+        awaitCarriedBy("fastdp");
+        assertNothingInClear();
+    }
+
     @Test
     @Order(7)
     void shouldCarryOnInEspWhenKilledAndBeTakenOver() {

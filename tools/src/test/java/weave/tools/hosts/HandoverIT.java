@@ -114,10 +114,34 @@ class HandoverIT {
         one.awaitCarriedBy("fastdp", two);
         requireAllUnaffected();
 
+        // A daemon may hang before it ends, and so be silent while its connections are open.
+        one.pauseUntilMissedBy(two);
+        one.kill();
+
         // No peer can send the other host's workloads to the next daemon.
-        one.killWith(two);
+        two.kill();
         two.start(flags);
         two.awaitLogCount("Network policy is on", 3, Host.SOON);
+        requireAllUnaffected();
+    }
+
+    @Test
+    @Soak
+    void shouldKeepNamesWhenTheSuccessorStartsSlowly() throws Exception {
+        start("fastdp", "--datapath=vxlan");
+        try (SteadyQueries here = new SteadyQueries(two, "left.weave.local");
+                SteadyQueries there = new SteadyQueries(one, "right.weave.local")) {
+            String successor = Long.toString(two.startSuccessor(flags).pid());
+            two.awaitLog("Handing over to a new daemon", Host.SOON);
+            two.namespace().run("kill", "-STOP", successor).orFail();
+            // The first dial, the redial, and one more after each of two handshake timeouts.
+            one.awaitLogCount("attempting connection", 4, Host.SOON);
+            two.namespace().run("kill", "-CONT", successor).orFail();
+            two.awaitLog("Took over from the previous daemon", Host.SOON);
+
+            here.requireAllResolved();
+            there.requireAllResolved();
+        }
         requireAllUnaffected();
     }
 

@@ -212,16 +212,18 @@ final class Host implements AutoCloseable {
         awaitExit();
     }
 
-    /** Kills both daemons at once, so that neither reacts to the silence of the other. */
-    void killWith(Host other) {
-        namespace.run("kill", "-KILL", Long.toString(pid()), Long.toString(other.pid())).orFail();
-        awaitExit();
-        other.awaitExit();
-    }
-
     /** Stops the daemon's threads until {@link #resume}. */
     void pause() {
         signal("STOP");
+    }
+
+    /** Pauses the daemon, and waits until a neighbour misses its heartbeats and sleeve's echoes. */
+    void pauseUntilMissedBy(Host neighbour) {
+        pause();
+        Await.until(
+                () -> "the echoes are missed: " + neighbour.get("/status/connections"),
+                SOON,
+                () -> neighbour.get("/status/connections").contains("no longer confirms"));
     }
 
     void resume() {

@@ -132,12 +132,8 @@ class PathHealthIT {
     @Test
     void shouldKeepTheConnectionWhenTheNeighbourIsOnlyStalled() {
         long before = interruptions();
-        two.pause();
         try {
-            Await.until(
-                    () -> "the echoes are missed: " + one.get("/status/connections"),
-                    Host.SOON,
-                    () -> one.get("/status/connections").contains("no longer confirms"));
+            two.pauseUntilMissedBy(one);
             assertTrue(one.connectedTo(two));
         } finally {
             two.resume();
