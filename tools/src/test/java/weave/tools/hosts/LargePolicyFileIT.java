@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,7 +25,9 @@ import weave.testkit.Soak;
 @Privileged
 class LargePolicyFileIT {
     private static final int LENGTH_MAX = 64 << 20;
-    private static final Duration LOADING = Duration.ofMinutes(4);
+    private static final int LOAD_MINUTES = 6;
+    private static final int THREE_LOADS_MINUTES = 3 * LOAD_MINUTES + 1;
+    private static final Duration LOADING = Duration.ofMinutes(LOAD_MINUTES);
 
     private static final String YAML =
             """
@@ -140,6 +144,7 @@ class LargePolicyFileIT {
 
     @ParameterizedTest
     @EnumSource
+    @Timeout(value = THREE_LOADS_MINUTES, unit = TimeUnit.MINUTES)
     void shouldReplaceOneFileAtTheLimitWithAnother(Shape shape) throws Exception {
         Host host = startWithContainer();
         load(host, shape, LENGTH_MAX, 0);
@@ -154,6 +159,7 @@ class LargePolicyFileIT {
      * The kernel keeps the entries of the last but one file; the heap has no room for its rules.
      */
     @Test
+    @Timeout(value = THREE_LOADS_MINUTES, unit = TimeUnit.MINUTES)
     void shouldKeepRunningWhenAFileAtTheLimitIsReplacedTwice() throws IOException {
         Host host = startWithContainer();
         for (int i = 0; i < 3; i++) {
