@@ -24,7 +24,7 @@ run_soak() {
 soak_seeds() { unit_tests -Pprivileged "-Dtest.seed=$SRANDOM" -Dsurefire.reportNameSuffix=seeds; }
 
 soak_long() {
-    local tags='-Dgroups=soak&!alone&(!sid|installed)&!released&!equivalence'
+    local tags='-Dgroups=soak&!alone&!sid-only&!released&!equivalence'
     download_host_software || return
     unit_tests -Pprivileged "$WITH_SOAK" "$tags" && parallel_tests "$WITH_SOAK" "$tags"
 }
@@ -45,7 +45,7 @@ soak_boundary() {
 }
 
 soak_equivalence() {
-    serial_tests "$WITH_SOAK" '-Dalone.tests=soak&equivalence' -Dsurefire.reportNameSuffix=equivalence
+    serial_tests "$WITH_SOAK" '-Dalone.tests=soak&equivalence&!families' -Dsurefire.reportNameSuffix=equivalence
 }
 
 soak_policy() {

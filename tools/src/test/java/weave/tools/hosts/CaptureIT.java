@@ -43,7 +43,7 @@ class CaptureIT {
 
     @Test
     void shouldShowEachFrameOnceWhenItBypassesTheBridge() throws Exception {
-        shouldShowEachFrameOnceWhicheverWayItGoes("--datapath=vxlan");
+        requireEachFrameOnce("--datapath=vxlan");
     }
 
     /** In user space, and over the bridge, where the kernel shows frames at several interfaces. */
@@ -51,6 +51,10 @@ class CaptureIT {
     @ParameterizedTest
     @ValueSource(strings = {"--datapath=sleeve", "--no-bypass"})
     void shouldShowEachFrameOnceWhicheverWayItGoes(String flag) throws Exception {
+        requireEachFrameOnce(flag);
+    }
+
+    private void requireEachFrameOnce(String flag) throws Exception {
         connect(flag);
         if (!flag.equals("--datapath=sleeve")) {
             one.awaitCarriedBy("fastdp", two);

@@ -73,6 +73,7 @@ class CriIT {
 
     /** containerd 2 asks for the state of the network whenever kubelet asks for its own. */
     @Tag(Sid.TAG)
+    @Tag(Sid.ONLY)
     @Soak
     @Test
     void shouldTellOfTheNetworksStateWhenTheRuntimeAsksForIt() throws IOException {

@@ -186,7 +186,6 @@ class DockerJoinIT {
 
     @Soak
     @Tag(Sid.TAG)
-    @Tag(Sid.ALSO_INSTALLED)
     @Test
     void shouldGiveContainersNamesOnAllHosts() throws Exception {
         Host one = lab.host("one").keepMounts();

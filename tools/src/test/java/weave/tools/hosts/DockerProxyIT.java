@@ -289,7 +289,6 @@ class DockerProxyIT {
     /** Newer clients build by way of connections that turn into another protocol. */
     @Soak
     @Tag(Sid.TAG)
-    @Tag(Sid.ALSO_INSTALLED)
     @Test
     void shouldBuildAndAttachServicesOfAComposeFile() throws Exception {
         Host host = lab.host("one").keepMounts();

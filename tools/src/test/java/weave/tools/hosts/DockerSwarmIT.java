@@ -89,7 +89,6 @@ class DockerSwarmIT {
     }
 
     @Soak
-    @Tag(Sid.ALSO_INSTALLED)
     @Test
     void shouldJoinTheContainersOfAService() {
         formSwarm();

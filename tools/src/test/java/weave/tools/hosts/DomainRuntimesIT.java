@@ -83,6 +83,7 @@ class DomainRuntimesIT {
 
     @Soak
     @Tag(Sid.TAG)
+    @Tag(Sid.ONLY)
     @Test
     void shouldReportDockerContainersWhenTheyLeaveByAnotherBridge() throws Exception {
         Host host = lab.host("one").keepMounts();

@@ -69,7 +69,7 @@ class FlowsIT {
 
     @Test
     void shouldCountEachConnectionOnceWhenVxlanCarriesTenThousand() throws Exception {
-        shouldCountEachConnectionOnceWhenThereIsNoPolicy(10_000, "--datapath=vxlan");
+        FlowProbes.assertCountedOnce(lab, 10_000, "--datapath=vxlan");
     }
 
     @Soak

@@ -27,7 +27,7 @@ class KeyLogIT {
 
     @Test
     void shouldShowWhatIsEncryptedWhenTheCipherIsTheDefault() throws IOException {
-        shouldShowWhatIsEncryptedWhenKeysAreLogged("auto", Lab.Stack.IPV4);
+        requireDecrypted("auto", Lab.Stack.IPV4);
     }
 
     @Soak
@@ -35,6 +35,10 @@ class KeyLogIT {
     @CsvSource({"aes-256-gcm, IPV6", "secretbox, IPV4"})
     void shouldShowWhatIsEncryptedWhenKeysAreLogged(String cipher, Lab.Stack stack)
             throws IOException {
+        requireDecrypted(cipher, stack);
+    }
+
+    private void requireDecrypted(String cipher, Lab.Stack stack) throws IOException {
         Host one = lab.host("one", stack);
         Host two = lab.host("two", stack);
         lab.cable(one, two);

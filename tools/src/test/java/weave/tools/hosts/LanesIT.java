@@ -62,8 +62,7 @@ class LanesIT {
 
     @Test
     void shouldSpreadEncryptedFlowsOverSourcePortsWhenThereAreThreeQueues() throws Exception {
-        shouldSpreadEncryptedFlowsOverSourcePortsWhenTrafficIsBulk(
-                "aes-256-gcm", Lab.Stack.IPV6, 3);
+        requireSpreadFlows("aes-256-gcm", Lab.Stack.IPV6, 3);
     }
 
     @Soak
@@ -71,6 +70,10 @@ class LanesIT {
     @CsvSource({"auto, IPV4, 1", "secretbox, IPV4, 2"})
     void shouldSpreadEncryptedFlowsOverSourcePortsWhenTrafficIsBulk(
             String cipher, Lab.Stack stack, int queues) throws Exception {
+        requireSpreadFlows(cipher, stack, queues);
+    }
+
+    private void requireSpreadFlows(String cipher, Lab.Stack stack, int queues) throws Exception {
         Path keys = lab.folder().resolve("keys.log");
         start(
                 stack,

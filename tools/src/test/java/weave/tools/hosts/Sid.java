@@ -5,13 +5,13 @@ import java.util.Optional;
 
 /**
  * Docker, Compose and containerd of Debian sid. {@code tools/check --soak sid} unpacks them and
- * runs the tests with the tag {@link #TAG}; in the gate those tests use the installed programs.
+ * runs the tests with the tag {@link #TAG}; otherwise those tests use the installed programs.
  */
 final class Sid {
     static final String TAG = "sid";
 
-    /** Marks a soak test with {@link #TAG} that also runs with the installed programs. */
-    static final String ALSO_INSTALLED = "installed";
+    /** Marks a test with {@link #TAG} that the installed programs cannot run. */
+    static final String ONLY = "sid-only";
 
     /** The unpacked {@code /usr}; empty in the gate. */
     static final Optional<Path> USR =
