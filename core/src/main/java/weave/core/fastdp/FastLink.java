@@ -302,8 +302,12 @@ public final class FastLink {
      * path. That daemon may hang, or be exiting, while its kernel forwards.
      */
     public boolean suspectsStalledDaemon() {
-        boolean isPathFaulty = missedThere || probesLost || !mismatch.isEmpty();
-        return silence != null && !respondsOverTcp && !isPathFaulty;
+        return silence != null && !respondsOverTcp && !isPathFaulty();
+    }
+
+    /** Whether anything is known against the path, besides heartbeats that are missing here. */
+    private boolean isPathFaulty() {
+        return missedThere || probesLost || !mismatch.isEmpty();
     }
 
     /** Whether short heartbeats arrive, and those as long as the longest frame do not. */
@@ -399,7 +403,7 @@ public final class FastLink {
     }
 
     private void judge(long nowNanos) {
-        boolean bad = isMissed() || missedThere || probesLost || !mismatch.isEmpty();
+        boolean bad = isMissed() || isPathFaulty();
         if (bad == unhealthy) {
             return;
         }

@@ -65,7 +65,7 @@ public final class Handovers {
      */
     public CompletableFuture<Void> succeed() {
         isSuccessor = true;
-        loop.schedule(times.successorTimeout(), () -> isSuccessor = false);
+        loop.schedule(times.rejoinPeriod(), () -> isSuccessor = false);
         return rejoined;
     }
 
@@ -94,9 +94,7 @@ public final class Handovers {
         }
         PeerName name = connection.remoteName();
         release(name);
-        Peer peer = peers.acquireKnown(name).orElseThrow();
-        awaited.put(
-                name, new Awaited(peer, releaseAfter(times.successorStartTimeout(), name), false));
+        hold(name, peers.acquireKnown(name).orElseThrow(), false);
         return CloseCause.HANDOVER;
     }
 
@@ -110,9 +108,7 @@ public final class Handovers {
         Awaited held = awaited.get(name);
         if (held != null && !held.hasConnected()) {
             held.timeout().cancel();
-            awaited.put(
-                    name,
-                    new Awaited(held.peer(), releaseAfter(times.successorTimeout(), name), true));
+            hold(name, held.peer(), true);
         }
         if (expedite(connection)) {
             repeatHeartbeat(connection, HEARTBEATS_MAX);
@@ -146,8 +142,10 @@ public final class Handovers {
                 });
     }
 
-    private Cancellable releaseAfter(long delayNanos, PeerName name) {
-        return loop.schedule(delayNanos, () -> release(name));
+    private void hold(PeerName name, Peer peer, boolean hasConnected) {
+        long delayNanos = hasConnected ? times.rejoinPeriod() : times.successorStartTimeout();
+        Cancellable timeout = loop.schedule(delayNanos, () -> release(name));
+        awaited.put(name, new Awaited(peer, timeout, hasConnected));
     }
 
     private void release(PeerName name) {

@@ -182,8 +182,11 @@ record MeshTimes(int timeScale) {
         return scaled(MINUTES.toNanos(1));
     }
 
-    /** How long the connections of a successor are expedited once it has begun to connect. */
-    long successorTimeout() {
+    /**
+     * How long after a successor has begun to connect its connections are expedited, and its
+     * neighbours still hold its record.
+     */
+    long rejoinPeriod() {
         return scaled(SECONDS.toNanos(10));
     }
 
