@@ -143,7 +143,7 @@ final class BenchHost {
     }
 
     void signal(String name) {
-        host.namespace().run("kill", "-" + name, Long.toString(bench.pid())).orFail();
+        host.signal(name, bench.pid());
     }
 
     String output() {

@@ -131,12 +131,12 @@ class HandoverIT {
         start("fastdp", "--datapath=vxlan");
         try (SteadyQueries here = new SteadyQueries(two, "left.weave.local");
                 SteadyQueries there = new SteadyQueries(one, "right.weave.local")) {
-            String successor = Long.toString(two.startSuccessor(flags).pid());
+            long successor = two.startSuccessor(flags).pid();
             two.awaitLog("Handing over to a new daemon", Host.SOON);
-            two.namespace().run("kill", "-STOP", successor).orFail();
+            two.signal("STOP", successor);
             // The first dial, the redial, and one more after each of two handshake timeouts.
             one.awaitLogCount("attempting connection", 4, Host.SOON);
-            two.namespace().run("kill", "-CONT", successor).orFail();
+            two.signal("CONT", successor);
             two.awaitLog("Took over from the previous daemon", Host.SOON);
 
             here.requireAllResolved();

@@ -455,7 +455,11 @@ final class Host implements AutoCloseable {
     }
 
     private void signal(String signal) {
-        namespace.run("kill", "-" + signal, Long.toString(pid())).orFail();
+        signal(signal, pid());
+    }
+
+    void signal(String signal, long pid) {
+        namespace.run("kill", "-" + signal, Long.toString(pid)).orFail();
     }
 
     /** Kills the daemon with the namespace, also if it is paused or about to exit by itself. */

@@ -25,7 +25,7 @@ import weave.testkit.Soak;
 @Privileged
 class LargePolicyFileIT {
     private static final int LENGTH_MAX = 64 << 20;
-    private static final int LOAD_MINUTES = 6;
+    private static final int LOAD_MINUTES = 4;
     private static final int THREE_LOADS_MINUTES = 3 * LOAD_MINUTES + 1;
     private static final Duration LOADING = Duration.ofMinutes(LOAD_MINUTES);
 
