@@ -120,6 +120,10 @@ final class Results {
         }
         Spread spread = spread(values);
         double median = spread.median();
+        if (median == 0) {
+            // A count of rare events, such as retransmits: no factor describes its spread.
+            return Optional.empty();
+        }
         long count =
                 values.stream()
                         .filter(value -> value > median * STRAY || value < median / STRAY)

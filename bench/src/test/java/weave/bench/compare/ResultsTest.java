@@ -15,4 +15,9 @@ class ResultsTest {
         assertEquals(Optional.empty(), Results.stray(List.of(10.0, 9.0, 11.0)));
         assertEquals(Optional.empty(), Results.stray(List.of(1.0, 10.0)));
     }
+
+    @Test
+    void shouldReportNoFactorWhenTheMedianIsZero() {
+        assertEquals(Optional.empty(), Results.stray(List.of(0.0, 0.0, 7.0)));
+    }
 }
