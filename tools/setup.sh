@@ -26,7 +26,7 @@ tcpdump                         tcpdump             hosts demo
 tshark                          tshark              hosts
 curl                            curl                build hosts demo
 iptables                        iptables            hosts demo cluster
-nft                             nftables            cluster
+nft                             nftables            hosts cluster
 ipset                           ipset               hosts
 conntrack                       conntrack           hosts cluster
 openssl                         openssl             hosts cluster

@@ -10,6 +10,9 @@ declare -A RELEASES=([first]=6a4af6f9 [latest]=73db4075)
 run_soak() {
     # Tests have their own timeouts. This one, for a whole JVM or guest, must also suit a slow CPU.
     local part run_seconds=$((4 * 3600))
+    stage "downloads"
+    { install_podman && install_helm; } || die "--soak needs Podman and Helm from conda-forge: install micromamba"
+    install_promtool && "$top/tools/cluster" prepare || return
     stage "compiler"
     maven -T 1C test-compile "${arguments[@]}" || return
     stage "distribution"
