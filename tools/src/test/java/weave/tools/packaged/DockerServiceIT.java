@@ -43,7 +43,8 @@ class DockerServiceIT {
             machine.copy(built, "/var/tmp/weaved.deb");
             machine.run(PREPARE);
 
-            machine.run(STOP + "systemctl start docker weaved");
+            // systemctl queues one job at a time, and Before= orders only jobs that are queued.
+            machine.run(STOP + "systemctl start --no-block weaved; systemctl start docker");
             machine.run("docker inspect -f '{{.State.Running}}' web | grep -q true");
 
             machine.run(STOP + "systemctl start docker");
