@@ -63,6 +63,10 @@ class HostFirewallIT {
     void shouldClearTheFindingsOfFirewalldWhenTheirRemediesAreFollowed() {
         host.run(WITHOUT_FLAG + START_FIREWALLD + INSTALL + ATTACH);
         awaitFinding("traffic from containers to other networks, DNS queries");
+        // Debian's firewalld does not depend on the package that has nft.
+        host.run("mv /usr/sbin/nft /tmp");
+        await(host, "weave check --probe | grep 'fail .* to DNS .* install nftables'");
+        host.run("mv /tmp/nft /usr/sbin");
         await(host, "weave check --probe | grep 'fail .* to DNS .* table inet firewalld'");
         assertFails(host, "ls /etc/firewalld/* | grep weaved");
         host.run(

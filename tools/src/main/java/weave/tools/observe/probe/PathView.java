@@ -274,7 +274,11 @@ final class PathView implements AutoCloseable {
         return switch (place) {
             case SOURCE, DESTINATION -> "check the container's links, routes and firewall";
             case THIS_HOST, BETWEEN, OTHER_HOST ->
-                    "no rule was seen to drop it; check the links, routes and BPF programs there";
+                    (host().hasUntraceableRules()
+                                    ? "install nftables: without nft, only iptables rules are"
+                                            + " seen, and not those of firewalld; also"
+                                    : "no rule was seen to drop it;")
+                            + " check the links, routes and BPF programs there";
             case BEYOND -> "check the destination, and that the host masquerades or is routed to";
         };
     }

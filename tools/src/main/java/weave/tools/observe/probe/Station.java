@@ -46,6 +46,12 @@ final class Station implements AutoCloseable {
                         || !Iptables.legacyTablesOfIpv6().isEmpty());
     }
 
+    /** Whether nftables has rules here while {@code nft}, which traces them, is missing. */
+    boolean hasUntraceableRules() {
+        return !new NamespaceCommands(namespace).canRun("nft")
+                && namespace.call(NftTrace::hasIpRules);
+    }
+
     List<Link> links() {
         return namespace.call(() -> {
             try (Links links = new Links()) {
