@@ -29,6 +29,10 @@ import weave.testkit.Soak;
 class DockerDnsIT {
     private static final String SERVER = "172.17.0.1";
     private static final String DOCKER_RESOLVER = "127.0.0.11";
+
+    /** Debian 12's Docker forwards no query of a container that has only internal networks. */
+    private static final String INNER_RESOLVER = Sid.USR.isPresent() ? DOCKER_RESOLVER : SERVER;
+
     private static final String SHOP_DB = "10.33.1.20";
     private static final String WEAVE_DB = "10.32.9.20";
     private static final String INNER_DB = "10.33.3.20";
@@ -162,7 +166,8 @@ class DockerDnsIT {
                                 "busybox",
                                 "nslookup",
                                 "-type=a",
-                                "db.weave.local")
+                                "db.weave.local",
+                                network.equals("inner") ? INNER_RESOLVER : DOCKER_RESOLVER)
                         .stdout();
         return ALL.stream().filter(output::contains).toList();
     }
@@ -183,7 +188,7 @@ class DockerDnsIT {
         awaitResolves(web, DOCKER_RESOLVER, "db", List.of(SHOP_DB, INNER_DB));
         awaitResolves(web, DOCKER_RESOLVER, OUTSIDE, List.of(OUTSIDE_ADDRESS));
         first.docker("network", "disconnect", "shop", "web").orFail();
-        awaitResolves(web, DOCKER_RESOLVER, "db", List.of(INNER_DB));
+        awaitResolves(web, INNER_RESOLVER, "db", List.of(INNER_DB));
         assertEquals("REFUSED", status(web, OUTSIDE));
     }
 
@@ -227,7 +232,12 @@ class DockerDnsIT {
     @Test
     void shouldResolveRemoteNamesButForwardNothingWhenTheNetworkIsInternal() {
         String inside = client("inside", "inner");
-        awaitResolves(inside, DOCKER_RESOLVER, "db", List.of(INNER_DB));
+        if (INNER_RESOLVER.equals(SERVER)) {
+            String settings = "nameserver " + SERVER + "\\nsearch weave.local\\n";
+            first.exec("inside", "sh", "-c", "printf '" + settings + "' >/etc/resolv.conf")
+                    .orFail();
+        }
+        awaitResolves(inside, INNER_RESOLVER, "db", List.of(INNER_DB));
         Await.until(
                 "it reaches the other host's container by name",
                 Host.SOON,
@@ -246,7 +256,7 @@ class DockerDnsIT {
 
         one.kill();
         startFirstDaemon();
-        awaitResolves(inside, DOCKER_RESOLVER, "db", List.of(INNER_DB));
+        awaitResolves(inside, INNER_RESOLVER, "db", List.of(INNER_DB));
         assertEquals("REFUSED", status(inside, OUTSIDE));
 
         // Open sockets would keep the namespace of a removed container alive.
