@@ -221,6 +221,12 @@ final class BoundaryModel {
             return receiver == Receiver.ISOLATED ? Verdict.BLOCKED : Verdict.UNSPECIFIED;
         }
         boolean isWrapped = one.route.wrapper != Wrapper.NONE;
+        if (isWrapped
+                && sender == Sender.MACVLAN_GUEST
+                && state.admission == Admission.PEER_REVOKED) {
+            // The friend is no known workload any more, and a guest may use an unowned address.
+            return Verdict.UNSPECIFIED;
+        }
         if (isWrapped && (state.admission != Admission.OPEN || sender != Sender.STRANGER)) {
             return Verdict.BLOCKED;
         }
