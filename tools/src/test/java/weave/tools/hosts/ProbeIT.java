@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -14,7 +16,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -291,6 +296,41 @@ class ProbeIT {
         assertLine(
                 trace(target, "--port=" + PORT),
                 "fail .*this host, at .*" + two.address() + ".*DROP.*");
+    }
+
+    /** As with a retransmitted SYN-ACK, the other host sees a reply before any request. */
+    @Test
+    @Soak
+    void shouldBlameTheReplyWhenTheDestinationStillRepliesToEarlierRequests() throws Exception {
+        startHosts();
+        populate();
+        String target = far.addresses().getFirst();
+        Await.until("connects", Host.SOON, () -> connects(target));
+        shell(one, "iptables -t mangle -I FORWARD -s " + target + " -j DROP");
+        Await.until("is blocked", Host.SOON, () -> isBlocked(target));
+        for (int run = 0; run < 3; run++) {
+            try (ExecutorService threads = Executors.newSingleThreadExecutor();
+                    DatagramSocket server = far.namespace().call(() -> new DatagramSocket(PORT))) {
+                threads.execute(() -> streamToFirstClient(server));
+
+                assertLine(
+                        trace(target, "--port=udp/" + PORT),
+                        "fail .*the reply stops on this host, at .*-j DROP.*");
+            }
+        }
+    }
+
+    private static void streamToFirstClient(DatagramSocket server) {
+        DatagramPacket packet = new DatagramPacket(new byte[1], 1);
+        try {
+            server.receive(packet);
+            while (!server.isClosed()) {
+                server.send(packet);
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+            }
+        } catch (IOException _) {
+            // The test has closed the socket.
+        }
     }
 
     @Test

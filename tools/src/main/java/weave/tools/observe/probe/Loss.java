@@ -36,7 +36,7 @@ record Loss(PacketKind kind, Place place) {
             Set<PacketKind> host,
             Optional<Observation> atDestination,
             Set<PacketKind> forwarded) {
-        boolean isResolving = !source.contains(REQUEST) && source.contains(SOLICITATION);
+        boolean isResolving = isResolving(source, atDestination);
         PacketKind out = isResolving ? SOLICITATION : REQUEST;
         PacketKind back = isResolving ? ADVERTISEMENT : REPLY;
         if (!source.contains(out) || !host.contains(out)) {
@@ -68,5 +68,20 @@ record Loss(PacketKind kind, Place place) {
         }
         // A reply that no destination sent is a rule's rejection.
         return new Loss(out, Place.THIS_HOST);
+    }
+
+    /**
+     * Whether ARP or neighbour discovery holds the requests back. The source's neighbour entry can
+     * expire during a probe, and another host watches only a part of it: that the source sent
+     * requests does not mean that the destination could have seen one.
+     */
+    private static boolean isResolving(
+            Set<PacketKind> source, Optional<Observation> atDestination) {
+        Set<PacketKind> arrived = atDestination.map(Observation::container).orElse(Set.of());
+        boolean hasExpired =
+                !source.contains(ADVERTISEMENT)
+                        && arrived.contains(SOLICITATION)
+                        && !arrived.contains(REQUEST);
+        return source.contains(SOLICITATION) && (!source.contains(REQUEST) || hasExpired);
     }
 }

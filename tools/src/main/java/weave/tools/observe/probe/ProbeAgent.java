@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,6 +47,9 @@ public final class ProbeAgent implements AutoCloseable {
 
     /** Well below the 5 s of a query. */
     private static final Duration RESPONSE = Duration.ofSeconds(2);
+
+    /** Ends a watch. A reply alone may be a retransmission, for a request from before it. */
+    private static final Set<PacketKind> EXCHANGE = Set.of(PacketKind.REQUEST, PacketKind.REPLY);
 
     private static final Attacher.Options UNNAMED =
             new Attacher.Options(false, false, List.of(), false, Optional.empty());
@@ -155,7 +159,7 @@ public final class ProbeAgent implements AutoCloseable {
                 Station host = new Station(own, flow);
                 Station container = new Station(target, flow)) {
             long end = System.nanoTime() + RESPONSE.toNanos();
-            while (System.nanoTime() - end < 0 && !container.kinds().contains(PacketKind.REPLY)) {
+            while (System.nanoTime() - end < 0 && !container.kinds().containsAll(EXCHANGE)) {
                 LockSupport.parkNanos(POLL.toNanos());
                 host.sightings();
             }

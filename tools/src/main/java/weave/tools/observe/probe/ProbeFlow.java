@@ -30,6 +30,7 @@ public record ProbeFlow(
     private static final int IPPROTO_TCP = 6;
     private static final int IPPROTO_UDP = 17;
     private static final int IPV4_LENGTH = 20;
+    private static final int ICMP_LENGTH = 8;
     private static final int ARP_LENGTH = 28;
     private static final int NEIGHBOUR_SOLICITATION = 135;
     private static final int NEIGHBOUR_ADVERTISEMENT = 136;
@@ -131,7 +132,7 @@ public record ProbeFlow(
         boolean isForward = has(packet, from, source) || has(packet, to, destination);
         boolean isBackward = has(packet, from, destination) || has(packet, to, source);
         if (number == (isIpv6() ? IPPROTO_ICMPV6 : IPPROTO_ICMP)) {
-            return ofIcmp(packet, unsigned(packet, payload), from, to);
+            return ofIcmp(packet, payload, from, to);
         }
         if (protocol == Protocol.ICMP
                 || number != (protocol == Protocol.TCP ? IPPROTO_TCP : IPPROTO_UDP)) {
@@ -143,7 +144,8 @@ public record ProbeFlow(
         return isBackward && isSourcePort(packet, payload + 2) ? PacketKind.REPLY : null;
     }
 
-    private PacketKind ofIcmp(byte[] packet, int type, int from, int to) {
+    private PacketKind ofIcmp(byte[] packet, int icmp, int from, int to) {
+        int type = unsigned(packet, icmp);
         if (isIpv6() && (type == NEIGHBOUR_SOLICITATION || type == NEIGHBOUR_ADVERTISEMENT)) {
             return ofLookup(type == NEIGHBOUR_SOLICITATION, packet, from, to);
         }
@@ -153,9 +155,20 @@ public record ProbeFlow(
         boolean isReply =
                 switch (protocol) {
                     case ICMP -> type == (isIpv6() ? 129 : 0);
-                    case TCP, UDP -> type == (isIpv6() ? 1 : 3);
+                    case TCP, UDP ->
+                            type == (isIpv6() ? 1 : 3)
+                                    && !quotesAnotherFlow(packet, icmp + ICMP_LENGTH);
                 };
         return isReply && has(packet, from, destination) ? PacketKind.REPLY : null;
+    }
+
+    /** False if an ICMP error is truncated before the source port, as in a trace of nftables. */
+    private boolean quotesAnotherFlow(byte[] packet, int quote) {
+        if (packet.length <= quote) {
+            return false;
+        }
+        int ports = quote + (isIpv6() ? IPV6_LENGTH : (packet[quote] & 0xF) * 4);
+        return packet.length >= ports + 2 && !isSourcePort(packet, ports);
     }
 
     private PacketKind ofLookup(boolean isSolicitation, byte[] packet, int from, int to) {

@@ -36,6 +36,16 @@ class ProbeFlowTest {
         assertEquals(Optional.ofNullable(kind), IPV4.kindOf(packet));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0a200001 c0000201 ee81, REPLY", "0a200009 c0000201 8000,", "'', REPLY"})
+    void shouldCountAnIcmpErrorOnlyWhenItMayQuoteTheFlow(String quoted, PacketKind kind) {
+        String error = "450000380000400040010000 c0000201 0a200001 0303000000000000";
+        String text = error + "450000280000400040060000" + quoted;
+        byte[] packet = HexFormat.of().parseHex(text.replace(" ", ""));
+
+        assertEquals(Optional.ofNullable(kind), IPV4.kindOf(packet));
+    }
+
     @Test
     void shouldMatchNothingWhenPacketsAreRandomOrTruncated() {
         Random random = new Random(Seed.next(ProbeFlowTest.class));
