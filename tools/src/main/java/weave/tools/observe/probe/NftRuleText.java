@@ -37,6 +37,11 @@ record NftRuleText(NamespaceCommands commands) {
         return name.matches("\\w[\\w.-]*");
     }
 
+    /** Whether iptables-nft or one of its siblings manages a table. */
+    static boolean isOfIptables(int family, String table) {
+        return PROGRAMS.containsKey(family) && IPTABLES_TABLES.contains(table);
+    }
+
     String describe(TraceEvent.Rule rule) {
         String family = FAMILIES.getOrDefault(rule.family(), "?");
         String chain = "chain %s of table %s %s".formatted(rule.chain(), family, rule.table());
@@ -75,7 +80,7 @@ record NftRuleText(NamespaceCommands commands) {
     /** Both programs list a chain's rules in the same order. */
     private Optional<String> asIptables(TraceEvent.Rule rule, int index, int count) {
         String program = PROGRAMS.get(rule.family());
-        if (program == null || !IPTABLES_TABLES.contains(rule.table())) {
+        if (!isOfIptables(rule.family(), rule.table())) {
             return Optional.empty();
         }
         List<String> rules =

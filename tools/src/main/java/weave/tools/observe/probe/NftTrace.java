@@ -82,7 +82,7 @@ final class NftTrace implements Inspector {
      */
     static Optional<Inspector> start(
             NamespaceCommands commands, ProbeFlow flow, Optional<InetAddress> underlay) {
-        if (!commands.canRun("nft")) {
+        if (!isAvailable(commands)) {
             return Optional.empty();
         }
         Map<String, String> chains = commands.namespace().call(() -> chains(flow, underlay));
@@ -103,6 +103,15 @@ final class NftTrace implements Inspector {
             trace.close();
         }
         return isOn ? Optional.of(trace) : Optional.empty();
+    }
+
+    /** Whether {@code nft} is missing, and there are rules that iptables cannot list either. */
+    static boolean missesRules(NamespaceCommands commands) {
+        return !isAvailable(commands) && commands.namespace().call(NftTrace::hasNativeIpRules);
+    }
+
+    private static boolean isAvailable(NamespaceCommands commands) {
+        return commands.canRun("nft");
     }
 
     private boolean create(String family, String chains) {
@@ -161,6 +170,11 @@ final class NftTrace implements Inspector {
     /** In the calling thread's namespace. */
     static boolean hasIpRules() {
         return deciding(NFPROTO_INET, NFPROTO_IPV4, NFPROTO_IPV6).findAny().isPresent();
+    }
+
+    private static boolean hasNativeIpRules() {
+        return deciding(NFPROTO_INET, NFPROTO_IPV4, NFPROTO_IPV6)
+                .anyMatch(chain -> !NftRuleText.isOfIptables(chain.family(), chain.table()));
     }
 
     private static String sampling(InetAddress host) {

@@ -46,10 +46,9 @@ final class Station implements AutoCloseable {
                         || !Iptables.legacyTablesOfIpv6().isEmpty());
     }
 
-    /** Whether nftables has rules here while {@code nft}, which traces them, is missing. */
+    /** See {@link NftTrace#missesRules}. */
     boolean hasUntraceableRules() {
-        return !new NamespaceCommands(namespace).canRun("nft")
-                && namespace.call(NftTrace::hasIpRules);
+        return NftTrace.missesRules(new NamespaceCommands(namespace));
     }
 
     List<Link> links() {
