@@ -10,9 +10,7 @@ declare -A RELEASES=([first]=6a4af6f9 [latest]=73db4075)
 run_soak() {
     # Tests have their own timeouts. This one, for a whole JVM or guest, must also suit a slow CPU.
     local part run_seconds=$((4 * 3600))
-    stage "downloads"
-    { install_podman && install_helm; } || die "--soak needs Podman and Helm from conda-forge: install micromamba"
-    install_promtool && "$top/tools/cluster" prepare || return
+    download_platforms refuse_to_omit || return
     stage "compiler"
     maven -T 1C test-compile "${arguments[@]}" || return
     stage "distribution"
@@ -22,6 +20,8 @@ run_soak() {
         "soak_$part" || complain "--soak $part failed"
     done
 }
+
+refuse_to_omit() { die "--soak needs every platform: $3"; }
 
 # A -Dtest.seed among the caller's arguments comes later, and wins.
 soak_seeds() { unit_tests -Pprivileged "-Dtest.seed=$SRANDOM" -Dsurefire.reportNameSuffix=seeds; }

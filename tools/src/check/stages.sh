@@ -100,22 +100,27 @@ omit() {
         | sort | xargs): $3" >>"$work/omitted"
 }
 
-# Downloads what the platforms need, before any test runs. Sets `excluded_tags`.
-prepare_platforms() {
+# download_platforms FUNCTION: calls it, with the arguments of `omit`, for each one that is unavailable.
+download_platforms() {
     local status=0
-    excluded_tags='kernel-lab|soak'
-    [ "$lab" = yes ] || excluded_tags+='|guest'
-    [ "$hosts" = yes ] || return 0
     stage "downloads"
-    install_podman || omit netavark '@Tag\("netavark"\)' "install micromamba, for Podman $PODMAN_VERSION"
-    install_helm || omit helm '@Tag\("helm"\)' "install micromamba, for Helm $HELM_VERSION"
+    install_podman || "$1" netavark '@Tag\("netavark"\)' "install micromamba, for Podman $PODMAN_VERSION"
+    install_helm || "$1" helm '@Tag\("helm"\)' "install micromamba, for Helm $HELM_VERSION"
     install_promtool || return
     "$top/tools/cluster" prepare || status=$?
     case $status in
         0) ;;
-        3) omit cluster @InCluster "install micromamba, or put Kubernetes on the PATH (tools/cluster --help)" ;;
+        3) "$1" cluster @InCluster "install micromamba, or put Kubernetes on the PATH (tools/cluster --help)" ;;
         *) return "$status" ;;
     esac
+}
+
+# Downloads what the platforms need, before any test runs. Sets `excluded_tags`.
+prepare_platforms() {
+    excluded_tags='kernel-lab|soak'
+    [ "$lab" = yes ] || excluded_tags+='|guest'
+    [ "$hosts" = yes ] || return 0
+    download_platforms omit || return
     [ "$lab$named" != yesno ] || {
         "$top/tools/kernel-lab" --kernel process --prepare && "$top/tools/kernel-lab" --kernel zero-copy --prepare
     }
