@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -125,8 +127,11 @@ class DockerDnsIT {
     }
 
     /** Starts a container on the first host; returns its pid. */
-    private String client(String name, String network) {
-        first.sleeper(name, "--network=" + network, "--dns=" + SERVER, "--dns-search=weave.local");
+    private String client(String name, String network, String... options) {
+        String dns = "--dns=" + SERVER;
+        first.sleeper(
+                name,
+                with(List.of(options), "--network=" + network, dns, "--dns-search=weave.local"));
         return pid(name);
     }
 
@@ -230,13 +235,13 @@ class DockerDnsIT {
     }
 
     @Test
-    void shouldResolveRemoteNamesButForwardNothingWhenTheNetworkIsInternal() {
-        String inside = client("inside", "inner");
-        if (INNER_RESOLVER.equals(SERVER)) {
-            String settings = "nameserver " + SERVER + "\\nsearch weave.local\\n";
-            first.exec("inside", "sh", "-c", "printf '" + settings + "' >/etc/resolv.conf")
-                    .orFail();
-        }
+    void shouldResolveRemoteNamesButForwardNothingWhenTheNetworkIsInternal() throws IOException {
+        Path settings = lab.folder().resolve("inner-resolv.conf");
+        Files.writeString(settings, "nameserver " + SERVER + "\nsearch weave.local.\n");
+        String inside =
+                INNER_RESOLVER.equals(SERVER)
+                        ? client("inside", "inner", "--volume=" + settings + ":/etc/resolv.conf:ro")
+                        : client("inside", "inner");
         awaitResolves(inside, INNER_RESOLVER, "db", List.of(INNER_DB));
         Await.until(
                 "it reaches the other host's container by name",
