@@ -164,10 +164,23 @@ final class ConnectionTracker {
         asm.mov(R2, 0).label(bridged).store(Connection.FLAGS.at(R9), R2).jump(known);
     }
 
+    /** A reset has no reply: the entry of a stray one must not admit the other end's packets. */
+    private void reopenIfOnlyReset() {
+        Label done = new Label("no stray reset");
+        Field own = pipeline.isOutbound ? Connection.SENT : Connection.RECEIVED;
+        Field other = pipeline.isOutbound ? Connection.RECEIVED : Connection.SENT;
+        int certain = Connection.BEGUN | Connection.TRANSLATED | Connection.RESERVED;
+        pipeline.jumpIfSet(Connection.FLAGS.at(R9), certain, done);
+        pipeline.jumpIfClear(other.at(R9), Connection.RST, done);
+        pipeline.jumpIf(own.at(R9), EQUAL, 0, fresh);
+        asm.label(done);
+    }
+
     private void reevaluate() {
         Label outdated = new Label("verdict outdated");
         Label denied = new Label("no longer allowed");
         asm.label(known);
+        reopenIfOnlyReset();
         pipeline.jumpIfDifferent(Connection.GENERATION.at(R9), pipeline.generation(), outdated);
         asm.jump(current).label(outdated);
         PolicyCheck.evaluate(pipeline, PolicyCheck.Query.ofEntry(pipeline), denied);

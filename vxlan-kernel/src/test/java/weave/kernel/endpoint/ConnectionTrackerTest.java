@@ -92,6 +92,30 @@ class ConnectionTrackerTest {
     }
 
     @Test
+    void shouldExpectNoReplyWhenTheFirstPacketIsAReset() {
+        port.enforce(CLOSED, OPEN);
+        assertTrue(port.send(out(80, 1000, RST)).passed());
+        assertFalse(port.receive(in(1000, 80, ACK)).passed());
+        assertTrue(port.send(out(80, 1001, RST | ACK)).passed());
+        assertFalse(port.receive(in(1001, 80, ACK)).passed());
+        port.enforce(OPEN, CLOSED);
+        assertTrue(port.receive(in(80, 1002, RST)).passed());
+        assertFalse(port.send(out(1002, 80, ACK)).passed());
+    }
+
+    @Test
+    void shouldBlockAPeerWhenTheContainerResetsItAroundAPolicyChange() {
+        port.enforce(OPEN, OPEN);
+        assertTrue(port.send(out(80, 1000, RST)).passed());
+        assertTrue(port.receive(in(1000, 80, ACK)).passed());
+        assertTrue(port.receive(in(1001, 80, ACK)).passed());
+        port.enforce(CLOSED, OPEN);
+        assertFalse(port.receive(in(1000, 80, ACK)).passed());
+        assertTrue(port.send(out(80, 1001, RST)).passed());
+        assertFalse(port.receive(in(1001, 80, ACK)).passed());
+    }
+
+    @Test
     void shouldBlockForwardedPacketsWhenTheHostHasUsedTheirPorts() {
         port.enforce(CLOSED, CLOSED);
         assertTrue(port.receiveFromHost(in(1000, 80, SYN)).passed());
