@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -29,6 +31,12 @@ import weave.testkit.Soak;
 @Privileged
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CniIT {
+    private static final int PORT = 8080;
+    private static final int CHUNKS = 50;
+
+    /** Fits the socket's send buffer, so that one thread can write and read. */
+    private static final int CHUNK_BYTES = 8_000;
+
     @RegisterExtension final Lab lab = new Lab();
 
     private Host one;
@@ -319,12 +327,11 @@ class CniIT {
 
     /** The plugins of others find the host's end in our result. */
     @Test
-    void shouldGoWithTheBandwidthPlugin() {
+    void shouldGoWithTheBandwidthPlugin() throws Exception {
         Box pod = new Box(lab, "pod");
         Box other = new Box(lab, "other");
         String first = runtime.add(pod).orFail();
         String address = CniRuntime.address(runtime.add(other));
-        other.namespace().start("iperf3", "-s");
         String limit =
                 "{\"cniVersion\":\"1.0.0\",\"name\":\"weave\",\"type\":\"bandwidth\","
                         + "\"runtimeConfig\":{\"bandwidth\":{\"egressRate\":8000000,"
@@ -332,19 +339,36 @@ class CniIT {
                         + first
                         + "}";
         runtime.call("bandwidth", "ADD", pod, limit).orFail();
-        Await.until(
-                "it is measured",
-                Host.SOON,
-                () -> pod.namespace().run("iperf3", "-c", address, "-n", "10K").exit() == 0);
-        String measured = pod.namespace().run("iperf3", "-Jt2", "-c", address).orFail();
-        double received =
-                CniRuntime.json(new NetworkNamespace.Result(0, measured, ""))
-                        .at("/end/sum_received/bits_per_second")
-                        .asDouble();
-        assertTrue(received > 1e6 && received < 12e6, received + " bits per second");
+        // The daemon ends the port's bypass after the kernel's notification of the new filter.
+        one.awaitLog("instead of bypassing it: it has ingress filter u32", Host.SOON);
+        try (ServerSocket listener = TcpPair.listen(other.namespace(), PORT);
+                TcpPair pair = TcpPair.open(pod.namespace(), address, PORT, listener)) {
+            Await.until("the rate limit sees a whole transfer", Host.SOON, () -> isLimited(pair));
+        }
         runtime.call("bandwidth", "DEL", pod, limit).orFail();
         runtime.delete(pod).orFail();
         runtime.delete(other).orFail();
+    }
+
+    private boolean isLimited(TcpPair pair) {
+        long before = bytesThroughTheLimit();
+        try {
+            for (int chunk = 0; chunk < CHUNKS; chunk++) {
+                pair.client().getOutputStream().write(new byte[CHUNK_BYTES]);
+                pair.server().getInputStream().skipNBytes(CHUNK_BYTES);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytesThroughTheLimit() - before >= (long) CHUNKS * CHUNK_BYTES;
+    }
+
+    private long bytesThroughTheLimit() {
+        return CniRuntime.json(one.namespace().run("tc", "-json", "-stats", "qdisc"))
+                .valueStream()
+                .filter(qdisc -> qdisc.path("kind").asText().equals("tbf"))
+                .mapToLong(qdisc -> qdisc.path("bytes").asLong())
+                .sum();
     }
 
     /** What ended, and what was deleted, while no daemon ran is free after its start. */
