@@ -226,7 +226,11 @@ class ProbeIT {
 
         assertEquals(1, denied.exit(), denied::toString);
         assertLine(denied, "warn .*TCP port 81 is denied by network policy: .*web-only.*");
+        assertFalse(denied.stdout().contains("temporary"), denied::toString);
         assertEquals(0, trace(address, "--port=8080").exit());
+        assertLine(
+                two.weaveProcess("trace", "--probe", "--port=81", two.peerName(), address),
+                "warn .*denied by network policy: .*the source is the probe's temporary.*");
     }
 
     @Test

@@ -52,6 +52,11 @@ public final class Probes {
     private static final int IPV4_UDP_HEADERS = 28;
     private static final int IPV6_UDP_HEADERS = 48;
 
+    private static final String TEMPORARY_DENIED =
+            "the source is the probe's temporary container, so this says nothing about others:"
+                    + " check them with weave policy explain, or probe from a local container that"
+                    + " the policy admits";
+
     /** RFC 6666: it follows the default route, whose gateway is link-local, and reaches nobody. */
     private static final InetAddress IPV6_DISCARD = InetAddress.ofLiteral("100::1");
 
@@ -324,7 +329,8 @@ public final class Probes {
             switch (verdict.outcome()) {
                 case PASSES -> verdicts.add(verdict);
                 case DENIED -> {
-                    out.accept(CheckLine.warn(SUBJECT, path + verdict.text(), verdict.advice()));
+                    String advice = source.hasEchoServer() ? TEMPORARY_DENIED : verdict.advice();
+                    out.accept(CheckLine.warn(SUBJECT, path + verdict.text(), advice));
                     return false;
                 }
                 case STOPS -> {
