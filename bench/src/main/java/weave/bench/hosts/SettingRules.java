@@ -79,7 +79,9 @@ final class SettingRules {
                             + (lacksEsp
                                     ? "a kernel lacks ESP, or the path has NAT"
                                     : "one host has no kernel datapath"),
-                    lacksEsp ? "see docs/security.md" : "see docs/operating/datapaths.md");
+                    lacksEsp
+                            ? "run weave status on both hosts, and look for EspUnavailable"
+                            : "see docs/operating/datapaths.md");
         }
     }
 

@@ -33,7 +33,8 @@ import weave.tools.support.http.Response;
 final class PolicyCommand extends Subcommand {
     private static final String DATA = "data: ";
     private static final String NONE =
-            "no policies are enforced here: start weaved with --policy=<file>";
+            "no policies are enforced here: start weaved with --policy=<file>, or run this on a"
+                    + " host that has them";
 
     /** Without a command of its own. */
     @Override

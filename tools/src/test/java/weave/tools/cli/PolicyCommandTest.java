@@ -87,7 +87,8 @@ class PolicyCommandTest {
         status = 404;
         assertEquals(1, run("policy", "log"));
         assertEquals(
-                "weave: no policies are enforced here: start weaved with --policy=<file>\n",
+                "weave: no policies are enforced here: start weaved with --policy=<file>, or run"
+                        + " this on a host that has them\n",
                 err.toString());
     }
 

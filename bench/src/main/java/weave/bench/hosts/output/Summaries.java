@@ -157,12 +157,13 @@ final class Summaries {
 
     private static void addNic(String label, JsonNode nic, Map<String, String> rows) {
         long megabits = nic.path("megabits").asLong();
+        String driver = nic.path("driver").asText();
         rows.put(
                 label,
                 "%s, %s%s"
                         .formatted(
                                 nic.path("name").asText(),
-                                nic.path("driver").asText(),
+                                driver.isEmpty() ? "driver unknown" : driver,
                                 megabits > 0 ? ", " + megabits + " Mbit/s" : ""));
         rows.put(label + " MTU", nic.path("mtu").asText());
         rows.put(label + " queues", size(nic.path("queues")));
