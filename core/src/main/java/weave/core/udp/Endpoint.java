@@ -141,7 +141,7 @@ public final class Endpoint implements AutoCloseable {
         SocketFamily family = endpoints.getFirst().family();
         refusePortInUse(state, family, ip, port);
         for (int i = 0; i < endpoints.size(); i++) {
-            family.bind(state, endpoints.get(i).mainFd, ip, port);
+            PortRelease.bind(state, family, endpoints.get(i).mainFd, ip, port);
             if (i == 0) {
                 PeerQueues.attach(state, endpoints.get(i).mainFd, endpoints.size());
             }
@@ -193,7 +193,7 @@ public final class Endpoint implements AutoCloseable {
             CallState state, SocketFamily family, InetAddress ip, int port) {
         int probe = family.socket(state);
         try {
-            family.bind(state, probe, ip, port);
+            PortRelease.bind(state, family, probe, ip, port);
         } finally {
             Files.close(state, probe);
         }

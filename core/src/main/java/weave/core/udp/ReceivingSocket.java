@@ -29,7 +29,7 @@ public final class ReceivingSocket implements AutoCloseable {
         SocketFamily family = SocketFamily.of(ip);
         int fd = family.socket(state);
         try {
-            family.bind(state, fd, ip, port);
+            PortRelease.bind(state, family, fd, ip, port);
             new SocketOptions(state, family, tuning).applyUnjoined(fd);
         } catch (RuntimeException refused) {
             Files.close(state, fd);
