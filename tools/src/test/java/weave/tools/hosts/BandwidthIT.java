@@ -1,15 +1,12 @@
 package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
@@ -23,20 +20,11 @@ class BandwidthIT {
     private static final String OTHER = "10.32.5.2";
     private static final int OPEN = 8080;
     private static final int SHUT = 8081;
-    private static final int BYTES_PER_SECOND = 400_000;
-    private static final int BURST_BYTES = 100_000;
-
-    /** Less than the queue holds, so that TCP loses no packet and never backs off. */
-    private static final int SEND_BUFFER_BYTES = 16_000;
-
-    private static final int TRANSFER_TIMEOUT_MILLIS = 30_000;
+    private static final RateLimit LIMIT = new RateLimit(400_000, 100_000);
 
     private static final String LIMITS =
-            """
-            "runtimeConfig":{"bandwidth":{"egressRate":%1$d,"egressBurst":%2$d,\
-            "ingressRate":%1$d,"ingressBurst":%2$d}}\
-            """
-                    .formatted(BYTES_PER_SECOND * Byte.SIZE, BURST_BYTES * Byte.SIZE);
+            "\"runtimeConfig\":{\"bandwidth\":{%s,%s}}"
+                    .formatted(LIMIT.settings("egress"), LIMIT.settings("ingress"));
 
     private static final String POLICY =
             """
@@ -172,27 +160,8 @@ class BandwidthIT {
     private void assertLimited() throws Exception {
         try (ServerSocket listener = TcpPair.listen(limited.namespace(), OPEN);
                 TcpPair pair = TcpPair.open(other.namespace(), LIMITED, OPEN, listener)) {
-            assertTakesASecond(pair.server(), pair.client(), "egress");
-            assertTakesASecond(pair.client(), pair.server(), "ingress");
+            LIMIT.assertObeyed(pair.server(), pair.client(), "egress");
+            LIMIT.assertObeyed(pair.client(), pair.server(), "ingress");
         }
-    }
-
-    /** The upper bound is generous, so that a busy machine cannot fail it. */
-    private static void assertTakesASecond(Socket from, Socket to, String direction)
-            throws Exception {
-        byte[] data = new byte[BURST_BYTES + BYTES_PER_SECOND];
-        from.setSendBufferSize(SEND_BUFFER_BYTES);
-        long began = System.nanoTime();
-        FutureTask<Void> writing =
-                new FutureTask<>(() -> {
-                    from.getOutputStream().write(data);
-                    return null;
-                });
-        Thread.ofPlatform().daemon().start(writing);
-        to.setSoTimeout(TRANSFER_TIMEOUT_MILLIS);
-        to.getInputStream().readNBytes(data.length);
-        writing.get();
-        double seconds = (System.nanoTime() - began) / 1e9;
-        assertTrue(seconds > 0.9 && seconds < 30, direction + " took " + seconds + " s");
     }
 }

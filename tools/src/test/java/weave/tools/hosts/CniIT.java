@@ -32,6 +32,7 @@ import weave.testkit.Soak;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CniIT {
     private static final int PORT = 8080;
+    private static final RateLimit LIMIT = new RateLimit(1_000_000, 100_000);
     private static final int CHUNKS = 50;
 
     /** Fits the socket's send buffer, so that one thread can write and read. */
@@ -334,8 +335,9 @@ class CniIT {
         String address = CniRuntime.address(runtime.add(other));
         String limit =
                 "{\"cniVersion\":\"1.0.0\",\"name\":\"weave\",\"type\":\"bandwidth\","
-                        + "\"runtimeConfig\":{\"bandwidth\":{\"egressRate\":8000000,"
-                        + "\"egressBurst\":800000}},\"prevResult\":"
+                        + "\"runtimeConfig\":{\"bandwidth\":{"
+                        + LIMIT.settings("egress")
+                        + "}},\"prevResult\":"
                         + first
                         + "}";
         runtime.call("bandwidth", "ADD", pod, limit).orFail();
@@ -344,6 +346,7 @@ class CniIT {
         try (ServerSocket listener = TcpPair.listen(other.namespace(), PORT);
                 TcpPair pair = TcpPair.open(pod.namespace(), address, PORT, listener)) {
             Await.until("the rate limit sees a whole transfer", Host.SOON, () -> isLimited(pair));
+            LIMIT.assertObeyed(pair.client(), pair.server(), "egress");
         }
         runtime.call("bandwidth", "DEL", pod, limit).orFail();
         runtime.delete(pod).orFail();
