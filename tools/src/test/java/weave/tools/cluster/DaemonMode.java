@@ -40,6 +40,11 @@ enum DaemonMode {
         return this == DIRECT || this == BIG_TCP_DIRECT;
     }
 
+    /** Whether this family takes the mode's path. Direct routing leaves IPv6 in VXLAN. */
+    boolean carries(Family family) {
+        return family == Family.IPV4 || !isDirect();
+    }
+
     boolean hasBigTcp() {
         return this == BIG_TCP || this == BIG_TCP_DIRECT;
     }

@@ -119,9 +119,15 @@ class DifferentialIT {
 
                         List<Probe> probes =
                                 new RandomProbes(dice, scenario).create(CONNECTIONS_PER_ROUND);
+                        String context = setup + ", round " + round;
                         BooleanSupplier tookPath = prepare(mode, daemons, deployment);
-                        comparison.check(setup + ", round " + round, scenario, probes);
-                        assertTrue(tookPath.getAsBoolean(), "no traffic in " + mode.counter());
+                        comparison.check(context, scenario, probes);
+                        Family family = scenario.family();
+                        if (mode.carries(family)) {
+                            assertTrue(
+                                    tookPath.getAsBoolean(),
+                                    context + ": no " + family + " traffic in " + mode.counter());
+                        }
                     }
                     next = workloads.next(byFamily.getFirst());
                 }
