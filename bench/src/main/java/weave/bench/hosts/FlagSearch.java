@@ -16,7 +16,8 @@ import weave.bench.lab.BenchException;
 
 /**
  * Searches for faster flags. Each step measures candidates against the best flags so far, and keeps
- * the largest significant gain. New daemons then confirm the result against the baseline.
+ * the largest significant gain. New daemons then confirm the result against the baseline. An
+ * unclear gain is measured once more, because with few rounds one disturbed round hides any gain.
  */
 public final class FlagSearch {
     /** With fewer, the sign test has no 95 % interval. */
@@ -32,6 +33,9 @@ public final class FlagSearch {
 
     /** The names that candidates cannot have. */
     public static final List<String> RESERVED = List.of(BASELINE, TUNED, CONTROL);
+
+    /** A gain that is worth more rounds, if the measurement does not rule it out. */
+    public static final double USEFUL_GAIN = 1.1;
 
     private static final double GAIN_MIN = 1.03;
     private static final int STEPS_MAX = 4;
@@ -80,6 +84,11 @@ public final class FlagSearch {
         }
         HostsResult result = bench.confirm(finalists);
         Optional<Spread> gain = goal.gain(result, TUNED, BASELINE);
+        if (!isSignificant(gain, GAIN_MIN) && gain.filter(FlagSearch::isPromising).isPresent()) {
+            progress.accept("the gain is unclear; confirming once more");
+            result = bench.confirm(finalists);
+            gain = goal.gain(result, TUNED, BASELINE);
+        }
         boolean isConfirmed = isSignificant(gain, GAIN_MIN);
         return result.with(
                         new TuningResult(
@@ -96,6 +105,7 @@ public final class FlagSearch {
         TuningFlags best = baseline;
         Set<String> decided = new HashSet<>();
         Set<String> rejected = new HashSet<>();
+        Set<String> repeated = new HashSet<>();
         for (int step = 1; step <= STEPS_MAX; step++) {
             List<Variant> open =
                     candidates.apply(best, hasFallenBack).stream()
@@ -111,18 +121,22 @@ public final class FlagSearch {
                     tried.stream()
                             .filter(Trial::significant)
                             .max(Comparator.comparingDouble(trial -> trial.gain().median()));
-            tried.stream()
-                    .filter(one -> !one.significant())
-                    .map(Trial::name)
-                    .forEach(rejected::add);
+            for (Trial trial : tried) {
+                boolean staysOpen =
+                        trial.significant() || isUnclear(trial) && repeated.add(trial.name());
+                if (!staysOpen) {
+                    rejected.add(trial.name());
+                }
+            }
             if (winner.isEmpty()) {
-                // A fallback that this step has revealed makes further candidates apply.
+                // Unclear candidates are left, and those for a fallback that this step revealed.
                 continue;
             }
             TuningFlags change = TuningFlags.parse(winner.get().flags());
             if (change.names().contains("--datapath")) {
                 // On another datapath, a rejected candidate may gain.
                 rejected.clear();
+                repeated.clear();
                 hasFallenBack = false;
             }
             rejected.add(winner.get().name());
@@ -165,6 +179,18 @@ public final class FlagSearch {
                             isSignificant(gain, threshold)));
         }
         return tried;
+    }
+
+    /** Tells whether a candidate's median shows a large gain that its interval does not prove. */
+    public static boolean isUnclear(Trial trial) {
+        return !trial.significant()
+                && !trial.name().equals(CONTROL)
+                && trial.gain() != null
+                && isPromising(trial.gain());
+    }
+
+    private static boolean isPromising(Spread gain) {
+        return gain.median() > USEFUL_GAIN;
     }
 
     private static boolean isSignificant(Optional<Spread> gain, double threshold) {

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,11 @@ class FlagSearchTest {
         final Random random;
         final ToDoubleFunction<TuningFlags> screened;
         final ToDoubleFunction<TuningFlags> confirmed;
+
+        /** Selects the measurements, from 0, in which other load slows all but the baseline. */
+        IntPredicate isDisturbed = _ -> false;
+
+        int measurements;
 
         NoisyBench(
                 long seed,
@@ -44,6 +51,7 @@ class FlagSearchTest {
 
         private HostsResult measure(List<Variant> variants, ToDoubleFunction<TuningFlags> speed) {
             List<Figure> figures = new ArrayList<>();
+            boolean hasOtherLoad = isDisturbed.test(measurements++);
             for (Variant variant : variants) {
                 started.add(variant.flags());
                 double typical = speed.applyAsDouble(variant.flags()) * noise(0.015);
@@ -53,6 +61,10 @@ class FlagSearchTest {
                             DoubleStream.generate(() -> value * noise(0.06))
                                     .limit(Samples.ROUNDS)
                                     .toArray();
+                    if (hasOtherLoad && !variant.name().equals(FlagSearch.BASELINE)) {
+                        // The interval leaves out one round, but not two.
+                        Arrays.fill(values, 0, 2, metric.startsWith("tcp") ? 0.01 : 100);
+                    }
                     figures.add(Samples.figure(variant.name(), metric, values));
                 }
             }
@@ -111,6 +123,46 @@ class FlagSearchTest {
             assertTrue(flags.isOn(TuningFlags.ENCRYPTED), flags::toString);
             assertFalse(flags.isOn("--direct-routing"), flags::toString);
         }
+    }
+
+    @Test
+    void shouldFindTheRemediesWhenAnyOneMeasurementIsDisturbed() {
+        for (int seed = 0; seed < 100; seed++) {
+            NoisyBench bench =
+                    new NoisyBench(
+                            seed, FlagSearchTest::speedOfSleeve, FlagSearchTest::speedOfSleeve);
+            int disturbed = seed % 5;
+            bench.isDisturbed = measurement -> measurement == disturbed;
+
+            TuningResult result =
+                    bench.tune(
+                            Goal.THROUGHPUT,
+                            "--encrypted",
+                            "--datapath=sleeve",
+                            "--offloads=off",
+                            "--mtu=576");
+
+            assertTrue(
+                    result.lines().containsAll(List.of("--offloads=on", "--mtu=1398")),
+                    "seed " + seed + ": " + result.lines());
+        }
+    }
+
+    @Test
+    void shouldStopAfterOneRepeatWhenEveryMeasurementIsDisturbed() {
+        NoisyBench bench =
+                new NoisyBench(1, FlagSearchTest::speedOfSleeve, FlagSearchTest::speedOfSleeve);
+        bench.isDisturbed = _ -> true;
+
+        TuningResult result = bench.tune(Goal.LATENCY);
+
+        assertEquals(List.of(), result.lines());
+        assertEquals(
+                List.of("1 sleeve", "2 sleeve"),
+                result.trials().stream()
+                        .filter(FlagSearch::isUnclear)
+                        .map(trial -> trial.step() + " " + trial.name())
+                        .toList());
     }
 
     @Test

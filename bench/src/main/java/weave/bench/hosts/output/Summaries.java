@@ -6,9 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.bench.compare.Figure;
 import weave.bench.compare.Spread;
+import weave.bench.hosts.FlagSearch;
 import weave.bench.hosts.HostsResult;
 import weave.bench.hosts.PathResult;
 import weave.bench.hosts.TuningResult;
@@ -20,9 +23,6 @@ final class Summaries {
     static final String INTERVALS =
             "Intervals contain the median with 95 % confidence; with fewer than 6 rounds they span"
                     + " all values.";
-
-    /** An interval that includes this gain does not rule out a useful one. */
-    private static final double WIDE = 1.1;
 
     private Summaries() {}
 
@@ -98,9 +98,13 @@ final class Summaries {
                         : "fresh rounds did not confirm the best candidate, with "
                                 + ratio(tuning.confirmation());
         boolean isNoisy =
-                tuning.trials().stream()
-                        .map(TuningResult.Trial::gain)
-                        .anyMatch(gain -> gain != null && gain.high() > WIDE && gain.low() < WIDE);
+                Stream.concat(
+                                tuning.trials().stream().map(TuningResult.Trial::gain),
+                                Stream.ofNullable(tuning.confirmation()))
+                        .filter(Objects::nonNull)
+                        .anyMatch(gain ->
+                                gain.high() > FlagSearch.USEFUL_GAIN
+                                        && gain.low() < FlagSearch.USEFUL_GAIN);
         return "Nothing helps here: %s.%s"
                 .formatted(
                         reason,
@@ -114,7 +118,7 @@ final class Summaries {
                 Integer.toString(trial.step()),
                 trial.name(),
                 trial.gain() == null ? "not measured" : ratio(trial.gain()),
-                trial.significant() ? "gain" : "no gain",
+                trial.significant() ? "gain" : FlagSearch.isUnclear(trial) ? "unclear" : "no gain",
                 trial.flags().isEmpty() ? "no change" : String.join(" ", trial.flags()));
     }
 
