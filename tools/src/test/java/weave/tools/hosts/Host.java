@@ -367,6 +367,14 @@ final class Host implements AutoCloseable {
         }
     }
 
+    /** Routes follow a connection's state only after the next topology update. */
+    void awaitTrace(Host to, String expected) {
+        Await.until(
+                () -> expected + " in " + weave("trace", nickname, to.nickname),
+                SOON,
+                () -> weave("trace", nickname, to.nickname).stdout().contains(expected));
+    }
+
     /** Waits until a line has a state that matches, and the pattern in its info. */
     void awaitConnection(String state, String info, Duration atMost) {
         Pattern wanted = Pattern.compile(info);

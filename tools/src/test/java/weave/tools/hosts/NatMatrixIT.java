@@ -226,9 +226,9 @@ class NatMatrixIT {
             }
         }
         desk.awaitConnection("relayed", "random via .*prevents hole punching", Host.SOON);
-        assertTrace(desk, random, "not direct: a NAT or firewall prevents hole punching");
-        assertTrace(desk, open, "path punched");
-        assertTrace(desk, strict, "tcp, encrypted, established");
+        desk.awaitTrace(random, "not direct: a NAT or firewall prevents hole punching");
+        desk.awaitTrace(open, "path punched");
+        desk.awaitTrace(strict, "tcp, encrypted, established");
         assertTrue(desk.get("/status").contains("PublicAddress: " + home.publicAddress()));
         Await.until(
                 () -> "no failed target: " + desk.get("/status/connections"),
@@ -262,11 +262,6 @@ class NatMatrixIT {
         String line = " (" + overlay + ") +%s.*" + (path.isEmpty() ? "" : "path=" + path);
         left.awaitConnection("established", line.formatted(right.peerName()), Host.SOON);
         right.awaitConnection("established", line.formatted(left.peerName()), Host.SOON);
-    }
-
-    private static void assertTrace(Host from, Host to, String expected) {
-        String trace = from.weave("trace", from.nickname(), to.nickname()).orFail();
-        assertTrue(trace.contains(expected), trace);
     }
 
     private static byte[] readUntilReset(Socket socket) throws IOException {

@@ -54,7 +54,7 @@ class TcpFallbackIT {
 
         right.awaitConnection("pending", "\\(left\\)", Host.SOON);
         from.awaitReaches(to, Host.SOON);
-        assertTrue(left.weave("trace", "left", "right").orFail().contains("(relay)"));
+        left.awaitTrace(right, "(relay)");
 
         relay.terminate();
 
