@@ -1,7 +1,6 @@
 package weave.kernel.endpoint;
 
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
-import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Condition.LESS_OR_EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
@@ -40,10 +39,6 @@ final class DomainCheck {
     private final BpfAssembler asm;
     private final Query query;
     private final Location key;
-
-    /** Eight bytes, so that the verifier follows the loop's counter. */
-    private final Location way;
-
     private final Location pattern;
     private final Location extension;
 
@@ -52,7 +47,6 @@ final class DomainCheck {
         this.asm = pipeline.asm;
         this.query = query;
         this.key = pipeline.stack.allocate(RingKey.LAYOUT);
-        this.way = pipeline.stack.allocate(Long.BYTES);
         this.pattern = pipeline.stack.allocate(Integer.BYTES);
         this.extension = pipeline.stack.allocate(Integer.BYTES);
     }
@@ -66,8 +60,7 @@ final class DomainCheck {
 
     private void evaluate(Label denied) {
         Label learnable = new Label("a name may allow the address");
-        Label next = new Label("next name");
-        Label classified = new Label("class found");
+        Label allowed = new Label("a name allows the connection");
         pipeline.jumpIf(query.opener(), NOT_EQUAL, Connection.OPENED_BY_CONTAINER, denied);
         if (query.occasion() == Query.Occasion.NEW) {
             // A service's frontend is not opened by the names of its backends.
@@ -75,36 +68,41 @@ final class DomainCheck {
         }
         requireNames(pipeline, denied);
         PolicyCheck.findGroup(pipeline, Table.DNS_EXCLUDED, query.peer(), learnable);
-        asm.jump(denied).label(learnable).mov(R1, 0).store(way, R1);
+        asm.jump(denied).label(learnable);
         pipeline.copy(key.get(RingKey.ADDRESS), query.peer());
         pipeline.copy(key.get(RingKey.IFINDEX), query.ifindex());
         asm.store(key.get(RingKey.PORT), 0);
-        // The pin is the loop's last round: Linux 6.1 rejects a jump into the middle of a loop.
-        Label learned = new Label("round for a learned name");
-        asm.label(next).load(R1, way).store(key.get(RingKey.NUMBER), R1).add(R1, 1).store(way, R1);
+        // Unrolled: in a loop, the verifier of Linux 6.18 follows each round about 50 times.
+        for (int way = 0; way < Learned.WAYS; way++) {
+            Label next = new Label("next name");
+            asm.store(key.get(RingKey.NUMBER), way);
+            findLearnedClass(next);
+            requireGrant(next);
+            asm.jump(allowed).label(next);
+        }
         if (query.occasion() == Query.Occasion.NEW) {
-            asm.jumpIf(R1, GREATER, Learned.WAYS, denied);
+            asm.jump(denied);
         } else {
-            asm.jumpIf(R1, LESS_OR_EQUAL, Learned.WAYS, learned)
-                    .jumpIf(R1, GREATER, Learned.WAYS + 1, denied);
             findPinnedClass(denied);
-            asm.jump(classified);
+            requireGrant(denied);
         }
-        asm.label(learned);
-        findLearnedClass(next);
-        asm.label(classified);
-        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
-            findGrant(
-                    pipeline, pipeline.stack.allocate(RowKey.LAYOUT), epoch(), pipeline.side, next);
-        }
-        pipeline.copy(extension, Scalar.VALUE.at(R0));
-        PolicyCheck.findGroup(pipeline, Table.GROUPS, query.peer(), next);
-        PolicyCheck.requirePort(pipeline, extension, query.serverPort(), next);
+        asm.label(allowed);
         if (query.occasion() == Query.Occasion.NEW) {
             pin(pipeline.flags, pipeline.target);
         } else if (query.occasion() == Query.Occasion.KNOWN) {
             pin(Connection.FLAGS.at(R9), Connection.TRANSLATION.at(R9));
         }
+    }
+
+    /** Continues if the class in R3 allows the connection's port. */
+    private void requireGrant(Label none) {
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            findGrant(
+                    pipeline, pipeline.stack.allocate(RowKey.LAYOUT), epoch(), pipeline.side, none);
+        }
+        pipeline.copy(extension, Scalar.VALUE.at(R0));
+        PolicyCheck.findGroup(pipeline, Table.GROUPS, query.peer(), none);
+        PolicyCheck.requirePort(pipeline, extension, query.serverPort(), none);
     }
 
     private Location epoch() {
