@@ -3,10 +3,7 @@ package weave.testkit;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Keeps BPF programs far from the verifier's limit, because its count varies between kernels. */
 public final class VerifierBudget {
@@ -30,16 +27,6 @@ public final class VerifierBudget {
     }
 
     public static void assertKeptByThisProcess() throws IOException {
-        StringBuilder fdinfo = new StringBuilder();
-        try (Stream<Path> files = Files.list(Path.of("/proc/self/fdinfo"))) {
-            for (Path file : files.toList()) {
-                try {
-                    fdinfo.append(Files.readString(file));
-                } catch (IOException _) {
-                    // Closed meanwhile.
-                }
-            }
-        }
-        assertKept(fdinfo.toString());
+        assertKept(OpenPrograms.fdinfo());
     }
 }

@@ -23,8 +23,8 @@ import weave.linux.bpf.Register;
 
 /**
  * By which the BPF programs know whether a daemon runs. It is an array of further programs for the
- * time while one does: the kernel empties such an array when no process has it open any more, at
- * once and however the process has ended.
+ * time while one does: the kernel empties such an array when no process has it open any more,
+ * however the process has ended. On x86 that takes an RCU grace period for each tail call.
  */
 final class LifeSign implements AutoCloseable {
     /** What is for the bridge goes in by its TAP. */

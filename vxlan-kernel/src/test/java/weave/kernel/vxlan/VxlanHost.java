@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -36,6 +37,7 @@ import weave.linux.bpf.Tcx;
 import weave.linux.call.CallState;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
+import weave.testkit.OpenPrograms;
 
 /**
  * A host with a bridge, a container on it and a datapath, and a cable to a machine that has the
@@ -67,6 +69,8 @@ final class VxlanHost implements AutoCloseable {
     private static final int SLOT_LENGTH = 4096;
     private static final int HEADROOM = 64;
     private static final int BATCH = 64;
+    private static final Set<String> LIFE_SIGNS =
+            Set.of("weave_to_tap", "weave_drop", "weave_upcall", "weave_respond", "weave_pass");
 
     final NetworkNamespace namespace = NetworkNamespace.create("vxlan");
     final NetworkNamespace wire = NetworkNamespace.create("wire");
@@ -418,12 +422,27 @@ final class VxlanHost implements AutoCloseable {
         return upcall;
     }
 
-    /** Closes the datapath, as a daemon does that ends; what is in the kernel stays. */
+    /**
+     * Closes the datapath, as a daemon does that ends; what is in the kernel stays. Returns when
+     * the kernel has emptied the arrays of {@link LifeSign}, which a worker thread does.
+     */
     void stop() throws Exception {
+        List<Integer> closed = new ArrayList<>(OpenPrograms.ids());
         call(() -> {
             datapath.close();
             return null;
         });
+        closed.removeAll(OpenPrograms.ids());
+        Await.until(
+                "the kernel has released the programs of LifeSign",
+                LONG,
+                () -> closed.stream().noneMatch(VxlanHost::isLifeSign));
+    }
+
+    private static boolean isLifeSign(int id) {
+        try (BpfProgram program = BpfProgram.find(id).orElse(null)) {
+            return program != null && LIFE_SIGNS.contains(program.description().name());
+        }
     }
 
     @Override
