@@ -224,13 +224,13 @@ class UnattendedForwardingTest extends OnVxlanHost {
         assertEquals(steered + (isSteered ? 1 : 0), host.received(VxlanHost.PLAIN_DEVICE));
 
         host.stop();
-        awaitState(ProbeFrame.UNATTENDED, isSteered);
+        assertEquals(ProbeFrame.UNATTENDED, probe(isSteered));
 
         host.start();
         assertEquals(ProbeFrame.RUNNING, probe(isSteered));
         host.datapath.retire();
         host.stop();
-        awaitState(ProbeFrame.STOPPED, isSteered);
+        assertEquals(ProbeFrame.STOPPED, probe(isSteered));
         host.start();
     }
 
@@ -312,22 +312,10 @@ class UnattendedForwardingTest extends OnVxlanHost {
                 VxlanHost.receiveAny(host.left, (int) SOON.toMillis()));
     }
 
-    /** The kernel empties the program arrays a moment after they are closed. */
     private void stopDaemon() throws Exception {
         host.stop();
         host.namespace.ip("link set weave-tap down");
-        awaitState(ProbeFrame.UNATTENDED, true);
-        awaitStandIn();
-    }
-
-    private void awaitStandIn() throws Exception {
-        long deadline = System.nanoTime() + SOON.toNanos();
-        do {
-            assertTrue(System.nanoTime() < deadline, "the stand-in does not forward");
-            host.sendFromBox(frame(BROADCAST, BOX));
-        } while (VxlanHost.receive(host.left, 100).length == 0);
-        drain(host.left, ID_LEFT);
-        drain(host.right, ID_RIGHT);
+        assertEquals(ProbeFrame.UNATTENDED, probe(true));
     }
 
     private void listen() throws Exception {
@@ -368,13 +356,6 @@ class UnattendedForwardingTest extends OnVxlanHost {
         byte[] response = new byte[probe.capacity()];
         probe.get(0, response);
         host.sendFromLeft(ID_LEFT, ID_SELF, response);
-    }
-
-    private void awaitState(int state, boolean isSteered) throws Exception {
-        long deadline = System.nanoTime() + SOON.toNanos();
-        while (probe(isSteered) != state) {
-            assertTrue(System.nanoTime() < deadline, "no response with state " + state);
-        }
     }
 
     /** Probes the host from the left neighbour, and returns the state in its response. */
