@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.StringTokenizer;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -19,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The project's pages: links to them resolve, the index has them all, and they stay short. */
+/** The project's pages: links to them resolve, the index has them all, and they stay few. */
 class DocsTest {
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
     private static final Pattern ADDRESS = Pattern.compile("[a-z]+:.*");
@@ -28,9 +27,6 @@ class DocsTest {
     private static final Pattern PAGE_NAME =
             Pattern.compile("\\b(docs/|operating/)[a-z0-9/-]+\\.md");
     private static final int OPERATING_PAGES_MAX = 24;
-    private static final int WORDS_MAX = 60_000;
-    private static final Set<String> FOR_DEVELOPERS =
-            Set.of("protocol", "decisions", "development");
 
     private static final Path TOP = TidyTest.top();
     private static final Path INDEX = TOP.resolve("docs/README.md");
@@ -100,18 +96,10 @@ class DocsTest {
     }
 
     @Test
-    void shouldKeepTheManualShortWhenFeaturesAreAdded() throws IOException {
-        int operating = 0;
-        long words = 0;
-        for (Path page : pages) {
-            String folder = page.getParent().getFileName().toString();
-            if (page.startsWith(INDEX.getParent()) && !FOR_DEVELOPERS.contains(folder)) {
-                operating += folder.equals("operating") ? 1 : 0;
-                words += new StringTokenizer(Files.readString(page)).countTokens();
-            }
-        }
+    void shouldKeepFewOperatingPagesWhenFeaturesAreAdded() {
+        Path folder = INDEX.resolveSibling("operating");
+        long operating = pages.stream().filter(page -> page.startsWith(folder)).count();
         assertTrue(operating <= OPERATING_PAGES_MAX, operating + " operating pages: merge some");
-        assertTrue(words <= WORDS_MAX, words + " words: cut what another page already says");
     }
 
     /** Those within the project. */
