@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -37,9 +38,20 @@ final class Cluster implements AutoCloseable {
 
         @Override
         public Cluster resolveParameter(ParameterContext parameter, ExtensionContext context) {
-            return context.getRoot()
-                    .getStore(ExtensionContext.Namespace.GLOBAL)
-                    .computeIfAbsent(Cluster.class, _ -> start(), Cluster.class);
+            return store(context).computeIfAbsent(Cluster.class, _ -> start(), Cluster.class);
+        }
+
+        /** The cluster, if a test has started it. */
+        static Optional<Cluster> started(ExtensionContext context) {
+            try {
+                return Optional.ofNullable(store(context).get(Cluster.class, Cluster.class));
+            } catch (RuntimeException | AssertionError failedToStart) {
+                return Optional.empty();
+            }
+        }
+
+        private static ExtensionContext.Store store(ExtensionContext context) {
+            return context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL);
         }
 
         private static Cluster start() {

@@ -15,5 +15,5 @@ import weave.testkit.Privileged;
 @Alone
 @Privileged
 @Tag("cluster")
-@ExtendWith(Cluster.Resolver.class)
+@ExtendWith({Cluster.Resolver.class, DaemonPodHealth.class})
 @interface InCluster {}

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import weave.testkit.Await;
+import weave.tools.check.DaemonFaults;
 
 /** Waits for a daemon to exit, and explains a hang, be it in the JVM or in the kernel. */
 record DaemonExit(String nickname, Process daemon, Path log) {
@@ -21,6 +22,7 @@ record DaemonExit(String nickname, Process daemon, Path log) {
     /** Also fails if the daemon has exited only because its own deadline had passed. */
     void await(Duration timeout) throws InterruptedException {
         if (!daemon.waitFor(timeout)) {
+            DaemonFaults.report("the daemon of " + nickname + " does not exit");
             throw new AssertionError(report(timeout));
         }
         List<String> stacks =

@@ -12,6 +12,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
+import weave.tools.check.DaemonFaults;
 
 /**
  * An emulated machine of {@code tools/kernel-lab} whose NIC driver has AF_XDP zero copy. Its {@code
@@ -111,6 +112,35 @@ final class Guest implements AutoCloseable {
                 () -> commands + ": " + run(commands).stdout(),
                 SOON,
                 () -> run(commands).exit() == 0);
+    }
+
+    /** Ends the daemon of /run/weaved.pid, if there is one; returns the end of its log. */
+    String stopDaemon() {
+        NetworkNamespace.Result stopped;
+        try {
+            stopped =
+                    run(
+                            """
+                            [ -e /run/weaved.pid ] || exit 0
+                            pid=$(cat /run/weaved.pid)
+                            rm /run/weaved.pid
+                            runs() { grep -qs '^State:.[^Z]' /proc/$pid/status; }
+                            runs || status=1
+                            kill $pid || status=1
+                            while runs; do sleep 1; done
+                            grep -v fastdp /run/weaved.log
+                            exit ${status:-0}
+                            """);
+        } catch (AssertionError silent) {
+            DaemonFaults.report("the daemon of the guest does not exit");
+            throw silent;
+        }
+        if (stopped.exit() != 0) {
+            DaemonFaults.report("the daemon of the guest has crashed");
+        }
+        DaemonFaults.scan("the guest's log", stopped.stdout());
+        List<String> log = stopped.stdout().lines().toList();
+        return String.join("\n", log.subList(Math.max(0, log.size() - 30), log.size()));
     }
 
     @Override

@@ -55,6 +55,7 @@ final class Host implements AutoCloseable {
     private String address;
     private String ipv6Address;
     private Process daemon;
+    private boolean isEndAwaited;
 
     Host(String nickname, int number, Path parent, List<String> labFlags) {
         this.nickname = nickname;
@@ -161,6 +162,8 @@ final class Host implements AutoCloseable {
 
     /** Starts the daemon and does not wait for anything. */
     void launch(String... flags) {
+        DaemonHealth.checkExit(nickname, daemon, isEndAwaited);
+        isEndAwaited = false;
         daemon = process(flags);
     }
 
@@ -179,6 +182,7 @@ final class Host implements AutoCloseable {
                 SOON,
                 () -> !daemon.isAlive() || !successor.isAlive());
         if (!successor.isAlive() || daemon.exitValue() != 0) {
+            DaemonHealth.checkExit(nickname, successor, false);
             throw new AssertionError("the handover failed: " + String.join("\n", log()));
         }
         daemon = successor;
@@ -241,6 +245,7 @@ final class Host implements AutoCloseable {
     }
 
     void awaitExit() {
+        isEndAwaited = true;
         try {
             new DaemonExit(nickname, daemon, log).await(EXIT_TIMEOUT);
         } catch (InterruptedException e) {
@@ -331,8 +336,14 @@ final class Host implements AutoCloseable {
 
     /** Whether a daemon answers on HTTP. */
     boolean answers() {
+        return answersWithin(SOON);
+    }
+
+    boolean answersWithin(Duration timeout) {
         try {
-            return namespace.call(() -> HttpAnswer.ask(HTTP_PORT, "GET", "/status", "")).code()
+            return namespace
+                            .call(() -> HttpAnswer.ask(HTTP_PORT, "GET", "/status", "", timeout))
+                            .code()
                     == 200;
         } catch (Exception e) {
             return false;
@@ -473,6 +484,7 @@ final class Host implements AutoCloseable {
     /** Kills the daemon with the namespace, also if it is paused or about to exit by itself. */
     @Override
     public void close() {
+        DaemonHealth.checkExit(nickname, daemon, isEndAwaited);
         mounts.close();
         namespace.close();
     }

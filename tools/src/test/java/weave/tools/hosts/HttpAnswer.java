@@ -4,18 +4,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.time.Duration;
 
 /**
  * What a daemon answered: the status code and the body. Asked over a plain socket, because a client
  * with a pool would mix up the daemons, which all have the same address.
  */
 record HttpAnswer(int code, String body) {
-    private static final int TIMEOUT_MILLIS = (int) Host.SOON.toMillis();
-
     /** Asks the daemon of the namespace that the calling thread is in. */
     static HttpAnswer ask(int port, String method, String path, String form) throws IOException {
+        return ask(port, method, path, form, Host.SOON);
+    }
+
+    static HttpAnswer ask(int port, String method, String path, String form, Duration timeout)
+            throws IOException {
         try (Socket socket = new Socket("127.0.0.1", port)) {
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.setSoTimeout((int) timeout.toMillis());
             socket.getOutputStream().write(request(method, path, form));
             return parse(new String(socket.getInputStream().readAllBytes(), UTF_8));
         }

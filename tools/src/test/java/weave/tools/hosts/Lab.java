@@ -263,7 +263,7 @@ final class Lab
         boolean failed = context.getExecutionException().isPresent();
         dirty = failed || AnnotationSupport.isAnnotated(context.getElement(), DirtiesLab.class);
         if (failed) {
-            dump(context.getDisplayName());
+            examine(context.getDisplayName());
         }
         if (!shared) {
             close();
@@ -273,13 +273,14 @@ final class Lab
     @Override
     public void afterAll(ExtensionContext context) throws Exception {
         if (context.getExecutionException().isPresent()) {
-            dump(context.getDisplayName());
+            examine(context.getDisplayName());
         }
         close();
     }
 
-    private void dump(String test) {
+    private void examine(String test) {
         for (Host host : hosts) {
+            DaemonHealth.checkResponse(host);
             System.out.println("--- " + test + " failed; " + host.nickname() + " said last:");
             host.log().stream()
                     .skip(Math.max(0, host.log().size() - 60))
@@ -304,6 +305,7 @@ final class Lab
         networks = 0;
         containers = 0;
         if (folder != null) {
+            DaemonHealth.checkLogs(folder);
             try (Stream<Path> files = Files.walk(folder)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                     Files.delete(file);

@@ -114,7 +114,7 @@ abstract class ZeroCopyCases {
 
     @AfterEach
     void restore() {
-        stopDaemon();
+        System.out.println(guest.stopDaemon());
         while (!undo.isEmpty()) {
             undo.pop().run();
         }
@@ -327,20 +327,6 @@ abstract class ZeroCopyCases {
     void assertNoStepDown() {
         JsonNode uplink = uplink();
         assertEquals("zero copy", uplink.at("/Mode").asText(), uplink::toString);
-    }
-
-    private void stopDaemon() {
-        System.out.println(
-                guest.run(
-                                """
-                                [ -e /run/weaved.pid ] || exit 0
-                                pid=$(cat /run/weaved.pid)
-                                kill $pid
-                                while grep -qs '^State:.[^Z]' /proc/$pid/status; do sleep 1; done
-                                rm /run/weaved.pid
-                                grep -v fastdp /run/weaved.log | tail -n 30
-                                """)
-                        .stdout());
     }
 
     @AfterAll

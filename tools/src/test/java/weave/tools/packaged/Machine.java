@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import weave.testkit.Await;
+import weave.tools.check.DaemonFaults;
 
 /** A machine with systemd, made of namespaces: see {@code src/test/package/machine}. */
 final class Machine implements AutoCloseable {
@@ -128,9 +129,21 @@ final class Machine implements AutoCloseable {
     /** Ends every process of it; its disk goes with the last one. */
     @Override
     public void close() {
+        if (first().isPresent()) {
+            checkDaemon();
+        }
         first().ifPresentOrElse(ProcessHandle::destroyForcibly, process::destroyForcibly);
         process.onExit().join();
         GROUPS.stream().map(group -> group.resolve(name)).forEach(Machine::removeGroups);
+    }
+
+    private void checkDaemon() {
+        try {
+            DaemonFaults.scan("the journal", run("journalctl -q -o cat -u weaved"));
+            run("! systemctl -q is-active weaved || timeout 30 weave status");
+        } catch (AssertionError silent) {
+            DaemonFaults.report("the daemon under systemd does not respond");
+        }
     }
 
     private static void removeGroups(Path top) {
