@@ -4,7 +4,7 @@
 # What is installed when it is missing: a command, file or library, its package, and who wants it; the
 # one list. See `set_up`.
 NEEDED='
-git                             git                 clone releases
+git                             git                 clone releases tests
 mvn                             maven               build
 gcc                             gcc                 build tests lint
 /usr/include/string.h           libc6-dev           build tests lint
@@ -16,39 +16,39 @@ shellcheck                      shellcheck          lint
 luacheck                        lua-check           lint
 npm                             npm                 build tests lint
 strip                           binutils            package
-flock                           util-linux          hosts
-ip                              iproute2            package hosts demo cluster
-mount                           mount               package hosts demo cluster
-ping                            iputils-ping        hosts demo
-arping                          iputils-arping      hosts demo
+flock                           util-linux          quick hosts
+ip                              iproute2            package quick hosts demo cluster
+mount                           mount               package quick hosts demo cluster
+ping                            iputils-ping        quick hosts demo
+arping                          iputils-arping      quick hosts demo
 iperf3                          iperf3              hosts demo
-tcpdump                         tcpdump             hosts demo
+tcpdump                         tcpdump             quick hosts demo
 tshark                          tshark              hosts
 curl                            curl                build hosts demo
-iptables                        iptables            hosts demo cluster
-nft                             nftables            hosts cluster
-ipset                           ipset               hosts
+iptables                        iptables            quick hosts demo cluster
+nft                             nftables            quick hosts cluster
+ipset                           ipset               quick hosts
 conntrack                       conntrack           hosts cluster
-openssl                         openssl             hosts cluster
+openssl                         openssl             quick hosts cluster
 dockerd                         docker.io           hosts
 docker                          docker-cli          docker-client
 docker-compose                  docker-compose      hosts
 /usr/bin/containerd             containerd          cluster
 podman                          podman              hosts
-aarch64-linux-gnu-gcc           gcc-aarch64-linux-gnu hosts for-arm64
-/usr/aarch64-linux-gnu/include/string.h libc6-dev-arm64-cross hosts for-arm64
-qemu-aarch64-static             qemu-user-static    hosts for-arm64
+aarch64-linux-gnu-gcc           gcc-aarch64-linux-gnu quick hosts for-arm64
+/usr/aarch64-linux-gnu/include/string.h libc6-dev-arm64-cross quick hosts for-arm64
+qemu-aarch64-static             qemu-user-static    quick hosts for-arm64
 x86_64-linux-gnu-gcc            gcc-x86-64-linux-gnu for-amd64
 /usr/x86_64-linux-gnu/include/string.h libc6-dev-amd64-cross for-amd64
 qemu-x86_64-static              qemu-user-static    for-amd64
 /usr/share/keyrings/debian-archive-keyring.gpg debian-archive-keyring for-arm64 for-amd64 guest
 rpmbuild                        rpm                 rpm releases hosts
 busybox                         busybox-static      hosts lab cluster guest
-dig                             bind9-dnsutils      hosts
-/usr/lib/cni/portmap            containernetworking-plugins hosts cluster
+dig                             bind9-dnsutils      quick hosts
+/usr/lib/cni/portmap            containernetworking-plugins quick hosts cluster
 dnsmasq                         dnsmasq-base        hosts
-musl-gcc                        musl-tools          hosts
-ethtool                         ethtool             hosts
+musl-gcc                        musl-tools          quick hosts
+ethtool                         ethtool             quick hosts
 sockperf                        sockperf            soak
 pgrep                           procps              tests hosts releases cluster
 chromium                        chromium            hosts
@@ -59,13 +59,28 @@ mmdebstrap                      mmdebstrap          releases
 lintian                         lintian             releases
 qemu-system-x86_64              qemu-system-x86     lab
 qemu-system-aarch64             qemu-system-arm     guest
-depmod                          kmod                hosts lab guest
+depmod                          kmod                quick hosts lab guest
 setpriv                         util-linux          hosts lab
 xz                              xz-utils            lab guest
 zstd                            zstd                lab
 '
-# shellcheck disable=SC2034 # for the readers
+# Programs whose name another package uses too, with other options: the command, an argument, and a
+# pattern that only the right one then prints.
+IDENTITIES='
+arping      -V          iputils
+ping        -V          iputils
+ip          -V          iproute2
+docker      --version   ^Docker
+strip       --version   ^GNU
+depmod      --version   ^kmod
+xz          --version   XZ Utils
+pgrep       --version   procps
+mount       --version   util-linux
+flock       --version   util-linux
+setpriv     --version   util-linux
+'
 CACHE=${XDG_CACHE_HOME:-${HOME:-/root}/.cache}/weaved
+UNPACKED_PROGRAMS=$CACHE/programs
 JDK_FEATURE_MIN=25
 JDK_PACKAGE=openjdk-25-jdk-headless
 # For the tests of the netavark plugin: Debian 12's Podman is too old for plugins. NetavarkIT reads these.
@@ -111,19 +126,56 @@ until_true() {
     done
 }
 
+# needed_by WHO...: prints the command, file or library and the package of their lines in NEEDED.
+needed_by() {
+    awk -v "who= $* " '{ for (i = 3; i <= NF; i++) if (index(who, " " $i " ")) { print $1, $2; next } }' <<<"$NEEDED"
+}
+
 # Prints the packages that one of the arguments wants and whose command, file or library is not there.
 missing_packages() {
-    local probe package wanted_by who
-    who=$(IFS='|'; echo "$*")
-    while read -r probe package wanted_by; do
-        grep -qwE "$who" <<<"$wanted_by" || continue
+    local probe package
+    needed_by "$@" | while read -r probe package; do
         case $probe in
             /*) [ -e "$probe" ] || echo "$package" ;;
             lib*) grep -qF "$probe" <<<"$(PATH=$PATH:/sbin:/usr/sbin ldconfig -p)" \
                 || echo "$package" ;;
             *) PATH=$PATH:/sbin:/usr/sbin command -v "$probe" >/dev/null || echo "$package" ;;
         esac
-    done <<<"$NEEDED" | sort -u
+    done | sort -u
+}
+
+# is_right_program COMMAND: whether the PATH finds the program that NEEDED means by this name.
+is_right_program() {
+    local argument pattern
+    # Debian's package busybox has the same program, but containers lack its libraries.
+    if [ "$1" = busybox ] && ldd "$(command -v busybox)" >/dev/null 2>&1; then return 1; fi
+    read -r _ argument pattern < <(grep "^$1 " <<<"$IDENTITIES") || return 0
+    grep -qE "$pattern" <<<"$("$1" "$argument" 2>&1 </dev/null)"
+}
+
+# unpack_program COMMAND PACKAGE: leaves only this program of a Debian package in UNPACKED_PROGRAMS.
+unpack_program() (
+    download=$(mktemp -d) && cd "$download" || exit
+    trap 'rm -rf "$download"' EXIT
+    apt_quietly -o APT::Sandbox::User=root download "$2" 2>/dev/null \
+        || { read_package_lists && apt_quietly -o APT::Sandbox::User=root download "$2"; } || exit
+    dpkg-deb -x ./*.deb root && mkdir -p "$UNPACKED_PROGRAMS" || exit
+    find root -type f -path "*bin/$1" -exec mv {} "$UNPACKED_PROGRAMS/" \;
+)
+
+# use_right_programs WHO...: where a command of theirs is another program of the same name, puts Debian's in
+# front of it on the PATH. Installing it instead would remove the other one's package.
+use_right_programs() {
+    local name package found
+    PATH=$PATH:/usr/sbin:/sbin
+    while read -r name package; do
+        ! is_right_program "$name" || continue
+        found=$(command -v "$name")
+        say "$found is not the $name of the package $package: using that one from $UNPACKED_PROGRAMS"
+        [ -x "$UNPACKED_PROGRAMS/$name" ] || unpack_program "$name" "$package" </dev/null || true
+        PATH=$UNPACKED_PROGRAMS:$PATH
+        is_right_program "$name" || die "needs the $name of the package $package in place of $found: install it"
+    done < <(needed_by "$@")
 }
 
 # Whether $1 is the home of a JDK (with a compiler) that is new enough, by its `release` file.
@@ -173,6 +225,7 @@ debian_mirror() {
 }
 
 # install_missing WHO...: installs what of their lines in NEEDED is missing; only then it must be root.
+# Afterwards the PATH finds the right program for each command.
 install_missing() {
     local packages
     mapfile -t packages < <(missing_packages "$@")
@@ -180,6 +233,7 @@ install_missing() {
         [ "$(id -u)" = 0 ] || die "must be root to install ${packages[*]}"
         apt_install "${packages[@]}"
     fi
+    use_right_programs "$@"
 }
 
 # The same, and exports JAVA_HOME.

@@ -53,7 +53,7 @@ final class NetavarkPodman {
                         .formatted(installation, folder));
         Files.setPosixFilePermissions(wrapper, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path programs = Files.createDirectories(folder.resolve("root/bin"));
-        Files.copy(Path.of("/bin/busybox"), programs.resolve("busybox"));
+        Files.copy(Busybox.program(), programs.resolve("busybox"));
         Files.writeString(folder.resolve("root/index.html"), "hello\n");
     }
 

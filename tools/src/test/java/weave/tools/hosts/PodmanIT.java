@@ -45,7 +45,7 @@ class PodmanIT {
                 """
                         .formatted(installed.programs(), installed.configurations()));
         Files.createDirectories(folder.resolve("root/bin"));
-        Files.copy(Path.of("/bin/busybox"), folder.resolve("root/bin/busybox"));
+        Files.copy(Busybox.program(), folder.resolve("root/bin/busybox"));
 
         podman(
                         "run",
