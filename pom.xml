@@ -407,7 +407,7 @@
 
     <profiles>
         <profile>
-            <!-- google-java-format reads Java 25 only when it runs on it; tools/check does. -->
+            <!-- google-java-format reads Java 25 only when it runs on it; the gate does. -->
             <id>format</id>
             <activation>
                 <jdk>[25,)</jdk>
@@ -438,7 +438,7 @@
         </profile>
         <profile>
             <!-- Has Error Prone look at all code, tests too. That more than doubles the time of a compiler that
-                 has just started, so tools/check asks for it, and daily builds do without. -->
+                 has just started, so the gate asks for it, and daily builds do without. -->
             <id>lint</id>
             <build>
                 <pluginManagement>

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
-# Part of tools/check: selects the tests for --changed. Test classes are given as paths below src/test/java.
+# Part of tools/check: selects the test classes for --changed.
 
 # Prints what differs between the working tree and the commit where this branch left $1, and what is
 # not known to git yet.
@@ -9,15 +9,6 @@ changed_files() {
         || die "--changed $1: ${base:-this branch has nothing in common with it}"
     git -C "$top" -c core.quotePath=false diff --name-only --no-renames "$base"
     git -C "$top" -c core.quotePath=false ls-files --others --exclude-standard
-}
-
-# test_classes [MODULE...]: of these modules, or of all.
-test_classes() {
-    local folder
-    for folder in "$top"/*/src/test/java; do
-        [ $# = 0 ] || [[ " $* " = *" $(basename "${folder%/src/test/java}") "* ]] || continue
-        find "$folder" \( -name '*Test.java' -o -name '*IT.java' \) -printf '%P\n'
-    done
 }
 
 # Prints the features of the files whose names it reads.
@@ -84,29 +75,11 @@ tests_of_changes() {
     for file in $features; do tests_of_feature "$file"; done
 }
 
-# Restricts the run to the tests for the changes since `since`.
-select_changed_tests() {
+# Prints the test classes for the changes since `since`, and tells them on stderr.
+changed_classes() {
     changed_files "$since" >"$work/files"
-    say "files changed since this branch left $since: $(wc -l <"$work/files")"
-    tests_of_changes <"$work/files" | sort -u >"$work/selected"
-    test_classes | sort | comm -23 - "$work/selected" >>"$work/excluded"
-    say "selected $(grep -c 'Test\.java$' "$work/selected") classes of unit tests, and these integration tests," \
-        "without any that are @Soak:" \
-        "$(sed -n 's#.*/\(.*IT\)\.java$#\1#p' "$work/selected" | sort | xargs)"
-    grep -q 'IT\.java$' "$work/selected" || hosts=no
-    [ "$hosts" = yes ] || [ -n "$(selected_with 'Privileged|InKernelLab')" ] || mode=fast
-}
-
-# selected_with ANNOTATIONS: prints the selected classes in which a test of the gate has one of them, given as a
-# regular expression. It does not count beside @Soak, or in a class that is @Soak.
-selected_with() {
-    local class
-    while read -r class; do
-        awk -v "wanted=^ *@($1)" -v "class=${class%.java}" '
-            /^@Soak/ { exit }
-            /^ *@Soak/ { is_soak = 1 }
-            $0 ~ wanted { is_marked = 1 }
-            /(void|class) / { if (is_marked && !is_soak) { print class; exit } is_marked = is_soak = 0 }
-        ' "$top"/*/"src/test/java/$class"
-    done <"$work/selected" | tr / .
+    say "files changed since this branch left $since: $(wc -l <"$work/files")" >&2
+    tests_of_changes <"$work/files" | sort -u | tee "$work/changed"
+    say "the changes select $(grep -c 'Test\.java$' "$work/changed") classes of unit tests, and these end-to-end" \
+        "classes: $(end_to_end_classes | comm -12 - "$work/changed" | simple_names)" >&2
 }

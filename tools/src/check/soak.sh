@@ -1,30 +1,102 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
-# Part of tools/check: the parts of --soak. A part is a function soak_NAME; most select tests by tags.
+# Part of tools/check: the parts of --soak, most of which select tests by tags.
 
-SOAK_PARTS=(seeds long timing history boundary equivalence policy chart oldest families sid released kernels nics install arm64)
+# A part's name, the range of test classes that it may run, and its function with arguments. The range is by
+# simple names: from the first one to just before the second; - leaves an end open. CheckSoakTest requires that
+# every @Soak test is in a part.
+SOAK_PARTS='
+seeds                -                -                soak_seeds
+long-1               -                DockerP          soak_long
+long-2               DockerP          Le               soak_long
+long-3               Le               Ret              soak_long
+long-4               Ret              -                soak_long
+timing-1             -                U                soak_timing
+timing-2             U                W                soak_timing
+timing-3             W                WeaveBenchI      soak_timing
+timing-4             WeaveBenchI      -                soak_timing
+history-1            -                -                soak_history 1
+history-2            -                -                soak_history 2
+boundary-hosts       -                -                soak_tagged soak&boundary
+boundary-kernel      -                -                soak_kernel process --tests weave.tools.hosts.BoundaryKernelIT
+equivalence-cluster  -                Co               soak_tagged soak&equivalence&!families
+equivalence-load     Co               E                soak_tagged soak&equivalence&!families
+equivalence-hosts    E                -                soak_tagged soak&equivalence&!families
+policy-1             -                Di               soak_tagged soak&policy
+policy-2             Di               E                soak_tagged soak&policy
+policy-3             E                -                soak_tagged soak&policy
+chart                -                -                soak_tagged soak&chart
+oldest               -                -                soak_oldest
+families-ipv6-first  -                -                soak_families ipv6,ipv4 &!ipv4-first
+families-ipv6        -                -                soak_families ipv6 &!ipv4-first&!ipv4
+families-ipv4        -                -                soak_families ipv4
+sid                  -                -                soak_sid
+released-latest      -                -                soak_released latest
+released-previous    -                -                soak_released previous
+released-first       -                -                soak_released first
+kernels-6.1-1        -                -                soak_kernel process --soak --slice 1/3 --tests
+kernels-6.1-2        -                -                soak_kernel process --soak --slice 2/3 --tests
+kernels-6.1-3        -                -                soak_kernel process --soak --slice 3/3 --tests
+kernels-no-ipv6      -                -                soak_kernel process --no-ipv6 --tests weave.tools.hosts.WithoutIpv6IT
+kernels-6.12         -                -                soak_kernel backports --tests
+kernels-5.10         -                -                soak_kernel oldest --tests weave.tools.hosts.BandwidthIT
+kernels-bpf-5.10-1   -                -                soak_kernel oldest --slice 1/2 --programs
+kernels-bpf-5.10-2   -                -                soak_kernel oldest --slice 2/2 --programs
+kernels-bpf-6.1-1    -                -                soak_kernel stable --slice 1/2 --programs
+kernels-bpf-6.1-2    -                -                soak_kernel stable --slice 2/2 --programs
+kernels-bpf-latest-1 -                -                soak_kernel zero-copy --slice 1/2 --programs
+kernels-bpf-latest-2 -                -                soak_kernel zero-copy --slice 2/2 --programs
+nics-1               -                ZeroCopyI        soak_tagged soak&guest
+nics-2               ZeroCopyI        ZeroCopyV        soak_tagged soak&guest
+nics-3               ZeroCopyV        -                soak_tagged soak&guest
+install-readme       -                -                soak_script package-lab readme
+install-check        -                -                soak_script package-lab check
+install-hosts        -                -                soak_script package-lab hosts rollback
+install-packages     -                -                soak_script package-lab bullseye bookworm trixie rpm
+arm64-4k             -                -                soak_script arm64-lab --pages 4k
+arm64-16k            -                -                soak_script arm64-lab --pages 16k
+'
 SID_PACKAGES=(containerd containernetworking-plugins docker.io docker-compose)
 WITH_SOAK=-Dexcluded.tests=kernel-lab
-# The releases that this version must work with. A test of one of them alone has its name as a tag.
-declare -A RELEASES=([first]=6a4af6f9 [latest]=73db4075)
+# The releases that this version must work with. A test with the tag `first` is for that one alone, and one
+# with the tag `later` for the others.
+declare -A RELEASES=([first]=6a4af6f9 [previous]=73db4075 [latest]=2c4410a8)
+
+# soak_parts_named [NAME]: prints this part, the parts of this group, or all.
+soak_parts_named() {
+    awk -v "name=${1:-}" 'NF && (name == "" || $1 == name || index($1, name "-") == 1) { print $1 }' <<<"$SOAK_PARTS"
+}
 
 run_soak() {
     # Tests have their own timeouts. This one, for a whole JVM or guest, must also suit a slow CPU.
-    local part run_seconds=$((4 * 3600))
-    download_platforms refuse_to_omit || return
+    local part run_seconds=$((4 * 3600)) commit built
+    commit=$(commit_to_record)
+    stage "downloads"
+    { install_podman && install_helm && prepare_cluster; } || die "--soak needs every platform: install micromamba"
+    install_promtool || return
     stage "compiler"
     maven -T 1C test-compile "${arguments[@]}" || return
     stage "distribution"
     build_distribution || return
+    built=$SECONDS
     for part in "${soak_parts[@]}"; do
         stage "soak: $part"
-        "soak_$part" || complain "--soak $part failed"
+        run_and_record "$part" "$commit" "$built"
     done
 }
 
-refuse_to_omit() { die "--soak needs every platform: $3"; }
+# run_soak_part NAME
+run_soak_part() {
+    local report_suffix=$1 from to command
+    read -r _ from to command < <(awk -v "name=$1" '$1 == name' <<<"$SOAK_PARTS")
+    test_classes | LC_ALL=C awk -F / -v "from=$from" -v "to=$to" \
+        '(from == "-" || $NF >= from) && (to == "-" || $NF < to)' | sort >"$work/selected"
+    exclude_unselected
+    read -ra command <<<"$command"
+    "${command[@]}"
+}
 
 # A -Dtest.seed among the caller's arguments comes later, and wins.
-soak_seeds() { unit_tests -Pprivileged "-Dtest.seed=$SRANDOM" -Dsurefire.reportNameSuffix=seeds; }
+soak_seeds() { unit_tests -Pprivileged "-Dtest.seed=$SRANDOM"; }
 
 soak_long() {
     local tags='-Dgroups=soak&!alone&!sid-only&!released&!equivalence'
@@ -32,62 +104,48 @@ soak_long() {
     unit_tests -Pprivileged "$WITH_SOAK" "$tags" && parallel_tests "$WITH_SOAK" "$tags"
 }
 
+# soak_tagged TAGS [MAVEN-ARGUMENT...]: one class at a time.
+soak_tagged() { serial_tests "$WITH_SOAK" "-Dalone.tests=$1" "${@:2}"; }
+
 soak_timing() {
     local tags='soak&alone&!guest&!policy&!chart&!released&!history&!boundary&!equivalence'
-    run_tests -Pprivileged surefire:test "$WITH_SOAK" "-Dgroups=$tags" -Dsurefire.reportNameSuffix=timing \
-        && serial_tests "$WITH_SOAK" "-Dalone.tests=$tags" -Dsurefire.reportNameSuffix=timing
+    run_tests -Pprivileged surefire:test "$WITH_SOAK" "-Dgroups=$tags" && soak_tagged "$tags"
 }
 
-soak_history() {
-    serial_tests "$WITH_SOAK" '-Dalone.tests=soak&history' -Dsurefire.reportNameSuffix=history
-}
+# soak_history SEED
+soak_history() { soak_tagged 'soak&history' -Dhistory.steps=1000 "-Dtest.seed=$1"; }
 
-soak_boundary() {
-    serial_tests "$WITH_SOAK" '-Dalone.tests=soak&boundary' -Dsurefire.reportNameSuffix=boundary
-    kernel_tests --kernel process --tests weave.tools.hosts.BoundaryKernelIT
-}
+soak_oldest() { WEAVED_KUBERNETES=oldest soak_tagged 'cluster&oldest'; }
 
-soak_equivalence() {
-    serial_tests "$WITH_SOAK" '-Dalone.tests=soak&equivalence&!families' -Dsurefire.reportNameSuffix=equivalence
-}
-
-soak_policy() {
-    serial_tests "$WITH_SOAK" '-Dalone.tests=soak&policy' -Dsurefire.reportNameSuffix=policy
-}
-
-soak_chart() { serial_tests "$WITH_SOAK" '-Dalone.tests=soak&chart' -Dsurefire.reportNameSuffix=chart; }
-
-soak_oldest() {
-    WEAVED_KUBERNETES=oldest serial_tests "$WITH_SOAK" '-Dalone.tests=cluster&oldest' -Dsurefire.reportNameSuffix=oldest
-}
-
-soak_families() {
-    local families
-    local -A unfit=([ipv6,ipv4]='&!ipv4-first' [ipv6]='&!ipv4-first&!ipv4' [ipv4]='')
-    for families in ipv6,ipv4 ipv6 ipv4; do
-        WEAVED_FAMILIES=$families serial_tests "$WITH_SOAK" "-Dalone.tests=cluster&(!soak|families)${unfit[$families]}" \
-            "-Dsurefire.reportNameSuffix=${families/,/-}" || return
-    done
-}
+# soak_families FAMILIES [TAGS]: the tags leave out what does not fit these families.
+soak_families() { WEAVED_FAMILIES=$1 soak_tagged "cluster&(!soak|families)${2:-}"; }
 
 soak_sid() {
     patiently "downloading from Debian sid" unpack_sid "$work/sid" || return
-    WEAVED_SID=$work/sid/root/usr parallel_tests "$WITH_SOAK" -Dgroups=sid -Dsurefire.reportNameSuffix=sid
+    WEAVED_SID=$work/sid/root/usr parallel_tests "$WITH_SOAK" -Dgroups=sid
 }
 
-soak_released() { with_release latest first && with_release first latest; }
+# soak_kernel KERNEL ARGUMENT...: those of tools/kernel-lab that select tests.
+soak_kernel() { kernel_tests "$report_suffix" --kernel "$@"; }
 
-# with_release NAME OTHER: runs the tests that are not for the other release alone.
-with_release() {
-    local commit=${RELEASES[$1]} tree=$work/released-$1 tags="released&!$2"
-    mkdir "$tree" && git -C "$top" archive "$commit" | tar -x -C "$tree" || return
-    (cd "$tree" && patiently "building $commit" mvn -B -q -DskipTests -Ppackage package) || return
-    local -x WEAVED_RELEASED=$tree/tools/target/dist
-    [ "$1" != latest ] || kernel_tests --kernel process --tests weave.tools.hosts.ReleasedEspIT
-    parallel_tests "$WITH_SOAK" "-Dgroups=$tags&!alone" "-Dsurefire.reportNameSuffix=$1" \
-        && released_image "$tree/tools/target/package" "$tree-image" \
-        && WEAVED_RELEASED_IMAGE=$tree-image serial_tests "$WITH_SOAK" "-Dalone.tests=$tags&alone" \
-            "-Dsurefire.reportNameSuffix=$1"
+# soak_script PROGRAM ARGUMENT...: one in the folder tools, which counts as one test.
+soak_script() { "$top/tools/$1" "${@:2}" && echo "$report_suffix" >>"$work/scripts-passed"; }
+
+# soak_released NAME
+soak_released() {
+    local tree=$work/released-$1 tags='released&!first'
+    [ "$1" != first ] || tags='released&!later'
+    build_release "${RELEASES[$1]}" "$tree" || return
+    local -x WEAVED_RELEASED=$tree/tools/target/dist WEAVED_RELEASED_IMAGE=$tree-image
+    [ "$1" = first ] || soak_kernel process --tests weave.tools.hosts.ReleasedEspIT
+    parallel_tests "$WITH_SOAK" "-Dgroups=$tags&!alone" && soak_tagged "$tags&alone"
+}
+
+# build_release COMMIT FOLDER: builds its package in FOLDER, and its image in FOLDER-image.
+build_release() {
+    mkdir "$2" && git -C "$top" archive "$1" | tar -x -C "$2" \
+        && (cd "$2" && patiently "building $1" mvn -B -q -DskipTests -Dspotless.check.skip=true -Ppackage package) \
+        && released_image "$2/tools/target/package" "$2-image"
 }
 
 # released_image PACKAGES FOLDER: leaves image.tar and weave.yaml in FOLDER. The package gets another
@@ -98,22 +156,6 @@ released_image() {
         && dpkg-deb -Zgzip -z1 -b "$2/root" "$2/weaved.deb" >/dev/null \
         && "$top/tools/image" --package "$2/weaved.deb" && mv "$2"/weaved-*-image-*.tar "$2/image.tar"
 }
-
-soak_kernels() {
-    kernel_tests --kernel process --soak --tests
-    kernel_tests --kernel process --no-ipv6 --tests weave.tools.hosts.WithoutIpv6IT
-    kernel_tests --kernel backports --tests
-    kernel_tests --kernel zero-copy --programs
-    kernel_tests --kernel stable --programs
-    kernel_tests --kernel oldest --programs
-    kernel_tests --kernel oldest --tests weave.tools.hosts.BandwidthIT
-}
-
-soak_nics() { serial_tests "$WITH_SOAK" '-Dalone.tests=soak&guest'; }
-
-soak_install() { "$top/tools/package-lab" && echo package-lab >>"$work/scripts-passed"; }
-
-soak_arm64() { "$top/tools/arm64-lab" && echo arm64-lab >>"$work/scripts-passed"; }
 
 # unpack_sid FOLDER: unpacks today's packages into FOLDER/root. apt checks the signatures, with lists
 # and settings of its own; nothing is installed.

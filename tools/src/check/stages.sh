@@ -1,8 +1,10 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
-# Part of tools/check: the stages of the gate. Background jobs use the CPU time that a stage leaves idle.
+# Part of tools/check: the stages of a run. Background jobs use the CPU time that a stage leaves idle.
 
 # Tests of the sources, the documents and released names: they take seconds.
-QUICK_TESTS=TidyTest,FeatureMapTest,DocsTest,MetricsDocumentTest,FlagsDocumentTest,FindingsDocumentTest,ReleasedNamesTest
+SOURCE_TESTS=TidyTest,FeatureMapTest,DocsTest,MetricsDocumentTest,FlagsDocumentTest,FindingsDocumentTest,ReleasedNamesTest
+# Of the rounds of random unit tests, so many run without an option.
+QUICK_ROUNDS_PERCENT=10
 # After the first build, Maven leaves the classes as they are.
 COMPILED=(-Dspotless.check.skip=true -Denforcer.skip=true -Dmaven.compiler.useIncrementalCompilation=false)
 
@@ -24,12 +26,21 @@ run_tests() {
         "-Dsurefire.timeout=${run_seconds:-1800}" "-Dfailsafe.timeout=${run_seconds:-3600}" "-Dtest.cpu.file=$work/cpu" \
         "-Dsurefire.excludesFile=${excluded_units:-$work/excluded}" "-Dfailsafe.excludesFile=$work/excluded" \
         -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
-        test-compile "$@" "${arguments[@]}"
+        ${report_suffix:+"-Dsurefire.reportNameSuffix=$report_suffix"} test-compile "$@" "${arguments[@]}"
 }
 
-unit_tests() { [ "$units" = no ] || run_tests -T 1C surefire:test "$@"; }
+unit_tests() {
+    [ "$mode" != quick ] || set -- "-Dtest.rounds=$QUICK_ROUNDS_PERCENT" "$@"
+    [ "$units" = no ] || run_tests -T 1C surefire:test "$@"
+}
+
 parallel_tests() { [ "$hosts" = no ] || run_tests -Pprivileged failsafe:integration-test@side-by-side "$@"; }
-serial_tests() { [ "$hosts" = no ] || run_tests -Pprivileged failsafe:integration-test@alone "$@"; }
+
+# The reports have names of their own, because a class can also have tests that run side by side.
+serial_tests() {
+    local report_suffix=${report_suffix:+$report_suffix-}alone
+    [ "$hosts" = no ] || run_tests -Pprivileged failsafe:integration-test@alone "$@"
+}
 
 # The module tools depends on all others, so their tests can run while it is being compiled.
 unit_tests_of_libraries() {
@@ -45,32 +56,21 @@ unit_tests_of_tools() {
     unit_tests -Pprivileged '-Dtest.unit-options=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 }
 
-# Sets `units`, `hosts` and `named`, and writes the files `selected` and `excluded`, which name test classes.
-select_tests() {
-    local argument
-    units=yes hosts=yes named=no
-    echo '**/*$*' >"$work/excluded"
-    case " ${arguments[*]}" in
-        *' -Dtest='*' -Dit.test='* | *' -Dit.test='*' -Dtest='*) ;;
-        *' -Dtest='*) hosts=no ;;
-        *' -Dit.test='*) units=no ;;
-    esac
-    for argument in "${arguments[@]}"; do
-        case $argument in -Dtest=* | -Dit.test=* | -pl | --projects) named=yes ;; esac
-    done
-    test_classes >"$work/selected"
-    [ -z "$since" ] || select_changed_tests
-}
-
 lint_and_compile() {
-    stage "linters"
-    "$top/tools/lint" || return
-    stage "build: format, compiler, Error Prone and quick tests"
-    if [ "$named" = yes ]; then
-        maven -Plint -T 1C test-compile "${arguments[@]}"
+    local checks=(-Plint)
+    if [ "$linters" = yes ]; then
+        stage "linters"
+        "$top/tools/lint" || return
+        stage "build: format, compiler, Error Prone and the tests of sources and documents"
     else
-        maven -Plint -T 1C test "-Dtest=$QUICK_TESTS" -Dsurefire.failIfNoSpecifiedTests=false "${arguments[@]}" \
-            && tr , '\n' <<<"$QUICK_TESTS" | sed 's#.*#**/&.java#' >>"$work/excluded"
+        checks=(-Dspotless.check.skip=true)
+        stage "build: compiler and the tests of sources and documents"
+    fi
+    if [ "$named" = yes ]; then
+        maven "${checks[@]}" -T 1C test-compile "${arguments[@]}"
+    else
+        maven "${checks[@]}" -T 1C test "-Dtest=$SOURCE_TESTS" -Dsurefire.failIfNoSpecifiedTests=false "${arguments[@]}" \
+            && tr , '\n' <<<"$SOURCE_TESTS" | sed 's#.*#**/&.java#' >>"$work/excluded"
     fi
 }
 
@@ -78,6 +78,7 @@ build_distribution() {
     local profiles=privileged,package older
     # The package's list of components cannot be made offline.
     case " ${arguments[*]} " in *' -o '* | *' --offline '*) profiles=privileged ;; esac
+    [ "$mode" != quick ] || profiles=privileged
     # Maven may run on JDK 17, as it does on Debian 12; where that is installed, this step proves it.
     for older in /usr/lib/jvm/java-17-*; do
         [ ! -x "$older/bin/java" ] || local -x WEAVED_JAVA_HOME=$JAVA_HOME JAVA_HOME=$older MAVEN_OPTS=''
@@ -86,44 +87,53 @@ build_distribution() {
     maven "-P$profiles" "${COMPILED[@]}" -DskipTests package "${arguments[@]}"
 }
 
-# kernel_tests ARGUMENT...: those of tools/kernel-lab that select a kernel and tests.
-# One CPU: two emulated ones spend much of their time waiting for each other.
+# kernel_tests REPORT ARGUMENT...: those of tools/kernel-lab that select a kernel and tests. As with run_tests,
+# failures are counted at the end. One CPU: two emulated ones spend much of their time waiting for each other.
 kernel_tests() {
-    "$top/tools/kernel-lab" --no-build --cpus 1 --timeout "${run_seconds:-2400}" "$@" \
+    local report=$1
+    shift
+    "$top/tools/kernel-lab" --no-build --cpus 1 --timeout "${run_seconds:-2400}" --report "$report" "$@" \
+        | tee -a "$work/kernel-lab.$report.log" \
+        || grep -qsE '^<(failure|error)[ >]' "$top"/tools/target/kernel-lab-reports/TEST-*-"$report".xml \
         || complain "tools/kernel-lab $* failed"
 }
 
-# omit TAG ANNOTATION REASON: leaves tests out, and names their classes in the summary.
+# omit TAG CLASSES REASON: leaves tests out, and names their classes in the summary.
 omit() {
     excluded_tags+="|$1"
-    echo "$(grep -rlE "^$2" "$top/tools/src/test/java" --include='*IT.java' | sed 's|.*/||; s|\.java$||' \
-        | sort | xargs): $3" >>"$work/omitted"
+    echo "$(tr . / <<<"$2" | simple_names): $3" >>"$work/omitted"
 }
 
-# download_platforms FUNCTION: calls it, with the arguments of `omit`, for each one that is unavailable.
-download_platforms() {
+# download_platform TAG ANNOTATION REMEDY COMMAND...: runs the command if a selected test has the annotation.
+# Where it fails, those tests are omitted.
+download_platform() {
+    local classes
+    classes=$(selected_with "$2")
+    [ -z "$classes" ] || "${@:4}" || omit "$1" "$classes" "$3"
+}
+
+# Fails if Kubernetes is unavailable; any other error also fails the run.
+prepare_cluster() {
     local status=0
-    stage "downloads"
-    install_podman || "$1" netavark '@Tag\("netavark"\)' "install micromamba, for Podman $PODMAN_VERSION"
-    install_helm || "$1" helm '@Tag\("helm"\)' "install micromamba, for Helm $HELM_VERSION"
-    install_promtool || return
     "$top/tools/cluster" prepare || status=$?
-    case $status in
-        0) ;;
-        3) "$1" cluster @InCluster "install micromamba, or put Kubernetes on the PATH (tools/cluster --help)" ;;
-        *) return "$status" ;;
-    esac
+    [ "$status" = 0 ] || [ "$status" = 3 ] || complain "tools/cluster prepare failed"
+    return "$status"
 }
 
-# Downloads what the platforms need, before any test runs. Sets `excluded_tags`.
+# Downloads what the selected classes need, before any of them runs. Sets `excluded_tags`.
 prepare_platforms() {
     excluded_tags='kernel-lab|soak'
     [ "$lab" = yes ] || excluded_tags+='|guest'
-    [ "$hosts" = yes ] || return 0
-    download_platforms omit || return
-    [ "$lab$named" != yesno ] || {
-        "$top/tools/kernel-lab" --kernel process --prepare && "$top/tools/kernel-lab" --kernel zero-copy --prepare
-    }
+    [ "$hosts" = yes ] && [ "$mode" != quick ] || return 0
+    stage "downloads"
+    download_platform netavark 'Tag[(]"netavark' "install micromamba, for Podman $PODMAN_VERSION" install_podman
+    download_platform helm 'Tag[(]"helm' "install micromamba, for Helm $HELM_VERSION" install_helm
+    download_platform cluster InCluster "install micromamba, or put Kubernetes on the PATH (tools/cluster --help)" \
+        prepare_cluster
+    ! grep -q /MonitoringIT "$work/selected" || install_promtool || return
+    [ "$lab$named" = yesno ] || return 0
+    "$top/tools/kernel-lab" --kernel process --prepare || return
+    ! grep -q /ZeroCopyIT "$work/selected" || "$top/tools/kernel-lab" --kernel zero-copy --prepare
 }
 
 run_fast() {
@@ -136,12 +146,12 @@ run_fast() {
 user_mode_linux() {
     local classes
     mapfile -t classes < <(selected_with InKernelLab | grep "$1\$")
-    [ "$lab" = no ] || [ ${#classes[@]} = 0 ] || kernel_tests --kernel process --marked --tests "${classes[@]}"
+    [ "$lab" = no ] || [ ${#classes[@]} = 0 ] || kernel_tests "marked-$1" --kernel process --marked --tests "${classes[@]}"
 }
 
 load_programs() {
     [ "$lab" = no ] || ! grep -qE '^weave/kernel/|ProgramLoadTest' "$work/selected" \
-        || kernel_tests --kernel process --programs
+        || kernel_tests programs --kernel process --programs
 }
 
 # start_job FUNCTION [ARGUMENT...]: runs it in the background.
@@ -191,14 +201,20 @@ build_and_unit_tests() {
     await_jobs && return "$status"
 }
 
-run_gate() {
+run_platforms() {
     local status=0
-    build_and_unit_tests || return
-    [ "$hosts" = yes ] || return 0
-    stage "hosts: several classes at a time"
-    parallel_tests "-Dexcluded.tests=$excluded_tags" || return
     stage "platforms: NIC driver, cluster and Linux 6.1, as far as selected"
     [ "$named" = yes ] || start_job user_mode_linux IT
     serial_tests "-Dexcluded.tests=$excluded_tags" || status=$?
     await_jobs && return "$status"
+}
+
+# Runs the selected classes.
+run_suite() {
+    build_and_unit_tests || return
+    [ "$hosts" = yes ] || return 0
+    stage "hosts: several classes at a time"
+    parallel_tests "-Dexcluded.tests=$excluded_tags" || return
+    [ "$mode" = quick ] || run_platforms || return
+    [ "$reruns" = no ] || rerun_failed_classes
 }

@@ -28,52 +28,85 @@ unfinished_classes() {
         }'
 }
 
-# tests_with ELEMENT: prints the tests whose report has such an XML element, given as a regular expression.
-tests_with() {
+# Prints a line for each test in the reports, with tabs between: the stage (unit, hosts, alone or lab), the
+# attempt (first or rerun), the class, the test, the outcome (passed, failed or skipped), and the start of the
+# message with the first frames of our own code.
+all_results() {
     # shellcheck disable=SC2016 # the dollar is awk's
-    reports -exec awk -v "element=<($1)[ >/]" '
-        /<testcase / {
-            match($0, / name="[^"]*/); test = substr($0, RSTART + 7, RLENGTH - 7)
-            match($0, / classname="[^"]*/); test = substr($0, RSTART + 12, RLENGTH - 12) " " test
+    reports -exec awk -v 'OFS=\t' '
+        function of(name) {
+            return match($0, " " name "=\"[^\"]*") \
+                ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : ""
         }
-        $0 ~ element { print test }' {} + | sort -u
+        function flush() {
+            if (outcome != "") print stage, attempt, class, test, outcome, message
+            outcome = ""
+        }
+        FNR == 1 {
+            flush()
+            stage = FILENAME ~ /kernel-lab-reports\/[^\/]*$/ ? "lab" : FILENAME ~ /surefire-reports\/[^\/]*$/ ? "unit" \
+                : FILENAME ~ /-alone\.xml$/ ? "alone" : "hosts"
+            attempt = FILENAME ~ /-rerun[^\/]*$/ ? "rerun" : "first"
+            own_class = FILENAME
+            gsub(/.*\/TEST-|(-[^\/]*)?\.xml$/, "", own_class)
+        }
+        /^ *<testcase / {
+            flush()
+            # Only the kernel lab has one report for all classes.
+            class = stage == "lab" ? of("classname") : own_class
+            sub(/[^A-Za-z0-9_.].*/, "", class)
+            test = of("name") == "" ? "(the class)" : of("name")
+            outcome = "passed"
+            message = ""
+            frames = 0
+        }
+        /^ *<skipped[ >\/]/ { outcome = "skipped" }
+        /^ *<(failure|error)[ >]/ && outcome != "failed" {
+            outcome = "failed"
+            message = of("message") == "" ? "no message" : of("message")
+            gsub(/&#10;|\t/, " | ", message)
+            message = substr(message, 1, 600)
+            frames = 3
+        }
+        frames > 0 && /^[ \t]+at (.*\/)?weave\./ { message = message " | at " $2; frames-- }
+        /<\/(failure|error)>/ { frames = 0 }
+        END { flush() }' {} +
 }
 
-# Prints the start of the first failures' messages, for readers who see only the end of the output.
-first_failures() {
-    # shellcheck disable=SC2016 # the dollar is awk's
-    reports -exec awk '
-        /<testcase / { match($0, / name="[^"]*/); test = substr($0, RSTART + 7, RLENGTH - 7) }
-        /<(failure|error)[ >]/ {
-            match($0, / message="[^"]*/)
-            message = RSTART ? substr($0, RSTART + 10, RLENGTH - 10) : "no message"
-            gsub(/&#10;/, " | ", message)
-            print "    " test ": " substr(message, 1, 600)
-            frames = 3
-            next
-        }
-        /<\/(failure|error)>/ { frames = 0 }
-        frames > 0 && /^[ \t]+at (.*\/)?weave\./ { print "    " $0; frames-- }' {} + | sed 33,\$d
+# The same, without the first attempt of what has run again.
+final_results() {
+    all_results | sort -s -t $'\t' -k2,2r | awk -F '\t' '
+        $2 == "rerun" { has_rerun[$1, $3] }
+        $2 == "rerun" || !(($1, $3) in has_rerun)'
+}
+
+# results_with OUTCOME: reads results, and prints "CLASS TEST: MESSAGE" for these.
+results_with() {
+    awk -F '\t' -v "outcome=$1" '$5 == outcome { print $3, $4 ($6 == "" ? "" : ": " $6) }' | sort -u
 }
 
 summarize() {
-    local tests failed skipped line
-    read -r tests failed skipped < <(reports -exec grep -h -m1 -A3 '<testsuite ' {} + | counts_of_reports)
+    local passed failed skipped line
+    final_results >"$work/results"
+    read -r passed failed skipped < <(awk -F '\t' '
+        { count[$5]++ } END { print count["passed"] + 0, count["failed"] + 0, count["skipped"] + 0 }' "$work/results")
     print_stages
-    [ "$tests" = 0 ] || print_classes
-    [ ! -e "$work/scripts-passed" ] || tests=$((tests + $(wc -l <"$work/scripts-passed")))
+    [ ! -s "$work/results" ] || print_classes
+    [ ! -e "$work/scripts-passed" ] || passed=$((passed + $(wc -l <"$work/scripts-passed")))
     # Again, because they were reported far above.
     cat "$work/problems"
-    first_failures
-    tests_with 'failure|error' | while read -r line; do say "failed: $line"; done
-    tests_with skipped | while read -r line; do say "skipped: $line"; done
+    # Only the first ones have their messages, so that the end of the output shows them all.
+    results_with failed <"$work/results" | sed '9,$s/: .*//' | while read -r line; do say "failed: $line"; done
+    results_with skipped <"$work/results" | while read -r line; do say "skipped: $line"; done
+    print_reruns
     while read -r line; do say "omitted: $line"; done <"$work/omitted"
+    print_left_out
     for line in $(unfinished_classes); do complain "hung or died, and with it the classes after it: $line"; done
-    if [ "${CI:-}" = true ] && { [ "$skipped" != 0 ] || [ -s "$work/omitted" ]; }; then
+    if [ "${CI:-}" = true ] && [ "$mode" != quick ] && { [ "$skipped" != 0 ] || [ -s "$work/omitted" ]; }; then
         complain "with CI=true every test must run"
     fi
-    [ "$tests" != 0 ] || complain "no test ran"
+    [ $((passed + failed + skipped)) != 0 ] || complain "no test ran"
     print_duration
-    echo "$((tests - failed - skipped)) passed, $failed failed, $skipped skipped"
+    echo "$passed passed, $failed failed, $skipped skipped"
     [ "$failed" = 0 ] && [ ! -s "$work/problems" ]
 }

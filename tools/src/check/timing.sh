@@ -1,8 +1,9 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # variables are shared with the other parts
 # Part of tools/check: the elapsed and CPU time of stages and test classes.
 
-# docs/development/testing.md sets this limit, for two quiet cores.
-GATE_MINUTES_MAX=40
+# By mode, for two quiet cores on which --all takes 50 minutes.
+declare -A MINUTES_MAX=([quick]=15 [gate]=35)
+PROGRESS_SECONDS=30
 
 minutes() { echo "$(($1 / 60)) min $(($1 % 60)) s"; }
 
@@ -13,6 +14,17 @@ cpu_seconds() { awk -v "hz=$(getconf CLK_TCK)" 'NR == 1 { printf "%d", ($2 + $3 
 stage() {
     say "$(minutes "$SECONDS"): $*"
     echo "$SECONDS $(cpu_seconds) $*" >>"$work/stages"
+}
+
+# Says regularly how many of the selected classes have run, until it is killed.
+show_progress() {
+    local silence classes
+    classes=$({ unit_classes; end_to_end_classes; } | sort | comm -12 - "$work/selected" | wc -l)
+    # A pipe that nobody writes to: a `sleep` would outlive this.
+    exec {silence}<> <(:)
+    while ! read -rt "$PROGRESS_SECONDS" -u "$silence"; do
+        say "$(minutes "$SECONDS"): $(reports | wc -l) of about $classes test classes have run"
+    done
 }
 
 print_stages() {
@@ -32,7 +44,12 @@ elapsed_of_classes() {
             return match($0, " " name "=\"[^\"]*") \
                 ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : ""
         }
-        FILENAME !~ /kernel-lab/ && /<testsuite / { seconds[of("name")] += of("time") }
+        FILENAME ~ /-rerun[^\/]*$/ { next }
+        FILENAME !~ /kernel-lab/ && /<testsuite / {
+            name = of("name")
+            sub(/\(.*/, "", name)
+            seconds[name] += of("time")
+        }
         # One report for all classes.
         FILENAME ~ /kernel-lab/ && /<testcase / {
             kernel = FILENAME
@@ -61,8 +78,9 @@ print_classes() {
 }
 
 print_duration() {
+    local limit=${MINUTES_MAX[$mode]:-}
     say "took $(minutes "$SECONDS")"
-    [ "$mode" != gate ] || [ "$SECONDS" -le $((GATE_MINUTES_MAX * 60)) ] \
-        || say "warning: the gate may take $GATE_MINUTES_MAX min on two quiet cores: make the classes above" \
-            "cheaper (docs/development/testing.md)"
+    [ -z "$limit" ] || [ -n "$since" ] || [ "$SECONDS" -le $((limit * 60)) ] \
+        || say "warning: without downloads, this should take at most $limit min on two quiet cores" \
+            "(docs/development/testing.md)"
 }

@@ -16,16 +16,28 @@ in_checkout() {
     online built "cd $CHECKOUT; $1" || die "failed: $1"
 }
 
-# Runs the first command and tools/install.
-build_from_clone() {
+# clone_and_run_demo PACKAGES: runs the README's first command on a minimal system with these packages.
+clone_and_run_demo() {
     say "readme: creating a minimal Debian 13"
-    make_disk built trixie git,ca-certificates
+    make_disk built trixie "$1"
     git clone --quiet --bare "$top" "$work/built/srv/origin.git"
     # No service may start while the machine has this one's network.
     online built "printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
         git clone file:///srv/origin.git $CHECKOUT"
     in_checkout "$(readme_lines '# weaved' | head -n 1)"
     grep -q '^PING box2.weave.local' "$work/log" || die "the first command showed no ping by name"
+}
+
+# The README's two commands, beside a program that has the name of one that they need.
+test_check() {
+    clone_and_run_demo git,ca-certificates,arping
+    in_checkout "$(readme_lines '# weaved' | sed -n 2p)"
+    grep -aE 'tools/check: (took|omitted)|^[0-9]+ passed, ' "$work/log"
+    say "check: ok"
+}
+
+build_from_clone() {
+    clone_and_run_demo git,ca-certificates
     # This line is for every host. It runs once, before the disk is copied.
     in_checkout "$(readme_lines '### Hosts' | grep '^tools/')"
 }

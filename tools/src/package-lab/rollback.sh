@@ -1,10 +1,10 @@
 # shellcheck shell=bash disable=SC2154,SC2016 # variables of the other parts; single quotes expand in the machine
-# Part of tools/package-lab: a mesh with a password is upgraded from the latest release and rolled back to
-# it, host by host.
+# Part of tools/package-lab: a mesh with a password is upgraded from the last release without members and
+# rolled back to it, host by host.
 
 # Builds the release's package from the git history, unless it is cached. Sets `released`.
 build_released_package() {
-    local commit=${RELEASES[latest]} tree=$work/released
+    local commit=${RELEASES[previous]} tree=$work/released
     released=$CACHE/weaved-$commit.deb
     [ ! -e "$released" ] || return 0
     set_up build package

@@ -11,22 +11,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The part of {@code tools/check} that finds the classes whose JVM hung or died. */
 class CheckSummaryTest {
-    private static final String RUN =
-            """
-            set -euo pipefail
-            top=$2 work=$2
-            . "$1/tools/src/check/summary.sh"
-            unfinished_classes
-            """;
-
     @Test
-    void shouldNameOnlyTheClassWithoutAReportWhenOtherOutputRunsIntoTheLog(@TempDir Path work)
+    void shouldNameOnlyTheClassWithoutAReportWhenOtherOutputRunsIntoTheLog(@TempDir Path top)
             throws IOException, InterruptedException {
-        Path reports = Files.createDirectories(work.resolve("tools/target/failsafe-reports"));
+        Path reports = Files.createDirectories(top.resolve("tools/target/failsafe-reports"));
         Files.createFile(reports.resolve("TEST-weave.FirstIT.xml"));
         Files.createFile(reports.resolve("TEST-weave.SecondIT.xml"));
         Files.writeString(
-                work.resolve("maven.1.log"),
+                Files.createDirectory(top.resolve("work")).resolve("maven.1.log"),
                 """
                 [INFO] Running weave.FirstIT
                 [INFO] Running weave.SecondITattempt 1
@@ -35,10 +27,6 @@ class CheckSummaryTest {
                 [INFO] Tests run: 1, Failures: 0 -- in weave.SecondIT
                 """);
 
-        String top = TidyTest.top().toString();
-        Process check = new ProcessBuilder("bash", "-c", RUN, "bash", top, work.toString()).start();
-
-        assertEquals(List.of("weave.DeadIT"), check.inputReader().lines().toList());
-        assertEquals(0, check.waitFor());
+        assertEquals(List.of("weave.DeadIT"), CheckScript.runIn(top, "unfinished_classes"));
     }
 }

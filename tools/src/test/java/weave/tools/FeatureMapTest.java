@@ -11,11 +11,6 @@ import org.junit.jupiter.api.Test;
 class FeatureMapTest {
     private static final String PRELUDE =
             """
-            set -euo pipefail
-            program=test top=$1
-            cd "$top"
-            . tools/setup.sh
-            . tools/src/check/changed.sh
             map=tools/src/check/features
             words() { sed -n "s/^$1 *//p" $map | tr -s ' ' '\\n'; }
             sources() { sed -E 's#^[^/]+/src/(main|test)/(java|resources)/weave/##'; }
@@ -82,13 +77,6 @@ class FeatureMapTest {
     }
 
     private static List<String> bash(String script) throws Exception {
-        Process bash =
-                new ProcessBuilder(
-                                "bash", "-c", PRELUDE + script, "bash", TidyTest.top().toString())
-                        .redirectErrorStream(true)
-                        .start();
-        List<String> lines = bash.inputReader().readAllLines();
-        assertEquals(0, bash.waitFor(), lines::toString);
-        return lines;
+        return CheckScript.run(PRELUDE + script);
     }
 }

@@ -34,7 +34,7 @@ class ReleasedRolloutIT {
     }
 
     @Test
-    @Tag("latest")
+    @Tag("later")
     void shouldKeepConnectionsAndPoliciesWhenTheManifestsAlternate(Cluster cluster)
             throws Exception {
         String released = Files.readString(Path.of(load(cluster), "weave.yaml"));

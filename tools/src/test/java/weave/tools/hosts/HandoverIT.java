@@ -148,7 +148,7 @@ class HandoverIT {
     @Test
     @Soak
     @Tag("released")
-    @Tag("latest")
+    @Tag("later")
     void shouldLoseNothingWhenTheReleasedDaemonHandsOver() throws Exception {
         program = Host.releasedWeaved();
         start("fastdp", "--datapath=vxlan");

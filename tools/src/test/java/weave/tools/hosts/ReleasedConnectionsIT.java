@@ -24,7 +24,7 @@ import weave.tools.equivalence.Site;
 @Soak
 @Privileged
 @Tag("released")
-@Tag("latest")
+@Tag("later")
 class ReleasedConnectionsIT {
     @RegisterExtension final Lab lab = Lab.vxlan();
 

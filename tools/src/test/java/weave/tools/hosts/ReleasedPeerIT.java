@@ -1,6 +1,7 @@
 package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static weave.tools.hosts.PasswordFiles.awaitStatus;
 import static weave.tools.hosts.PasswordFiles.change;
 import static weave.tools.hosts.PasswordFiles.write;
@@ -94,13 +95,15 @@ class ReleasedPeerIT {
     }
 
     @Test
-    @Tag("latest")
+    @Tag("later")
     void shouldShowTheVersionOfAPeerWhenItIsUpgradedAndRolledBack() {
         makeHosts();
         start(current, true);
+        String old = released.run(List.of(Host.releasedWeaved(), "--version")).orFail().strip();
+        assertNotEquals("weaved " + Version.current(), old);
         for (String program : List.of(Host.releasedWeaved(), Host.WEAVED, Host.releasedWeaved())) {
             released.by(program).start();
-            String version = program.equals(Host.WEAVED) ? Version.current() : "0.1.0";
+            String version = program.equals(Host.WEAVED) ? Version.current() : old.split(" ")[1];
             VersionsIT.awaitVersion(current, released, version);
             released.terminate();
         }

@@ -175,7 +175,7 @@ class AnswerParserTest {
 
             assertLearned(before, expected(message), message);
         }
-        assertTrue(client.counts().learned() > 1000);
+        assertTrue(client.counts().learned() > Seed.rounds(1000));
     }
 
     @Test
@@ -208,6 +208,6 @@ class AnswerParserTest {
                     stream);
         }
         assertEquals(0, client.counts().incompleteAnswers());
-        assertTrue(client.counts().learned() > 1000);
+        assertTrue(client.counts().learned() > Seed.rounds(1000));
     }
 }
