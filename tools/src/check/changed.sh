@@ -5,8 +5,8 @@
 # not known to git yet.
 changed_files() {
     local base
-    base=$(git -C "$top" merge-base HEAD "$1" 2>&1) \
-        || die "--changed $1: ${base:-this branch has nothing in common with it}"
+    base=$(git -C "$top" merge-base HEAD "$1" 2>/dev/null) \
+        || die "--changed: $1 is no revision that this branch has left: name one, such as --changed HEAD~1"
     git -C "$top" -c core.quotePath=false diff --name-only --no-renames "$base"
     git -C "$top" -c core.quotePath=false ls-files --others --exclude-standard
 }
@@ -54,9 +54,8 @@ tests_of_file() {
         */src/test/java/*.java) tests_that_use "$1" ;;
         *.md | docs/*) tests_of_pages ;;
         tools/check | tools/setup.sh | tools/src/check/*) test_classes tools | grep -E '/(Check|FeatureMap)[^/]*$' ;;
-        pom.xml | .mvn/* | */pom.xml) test_classes ;;
         */src/main/java/module-info.java) ;;
-        */src/main/*) test_classes ;;
+        pom.xml | .mvn/* | */pom.xml | */src/main/*) say "$1 may affect every test" >&2; test_classes ;;
         */src/test/resources/*) test_classes "${1%%/*}" | sed -n '/Test\.java$/p' ;;
     esac
 }
@@ -80,6 +79,6 @@ changed_classes() {
     changed_files "$since" >"$work/files"
     say "files changed since this branch left $since: $(wc -l <"$work/files")" >&2
     tests_of_changes <"$work/files" | sort -u | tee "$work/changed"
-    say "the changes select $(grep -c 'Test\.java$' "$work/changed") classes of unit tests, and these end-to-end" \
-        "classes: $(end_to_end_classes | comm -12 - "$work/changed" | simple_names)" >&2
+    say "unit test classes for the changes: $(grep -c 'Test\.java$' "$work/changed"); end-to-end classes:" \
+        "$(end_to_end_classes | comm -12 - "$work/changed" | simple_names | sed 's/^$/none/')" >&2
 }

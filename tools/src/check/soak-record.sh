@@ -4,8 +4,27 @@
 PASSES_FILE=tools/src/check/soak-passes
 SOAK_MINUTES_MAX=40
 
-# last_pass PART: prints "COMMIT TIME MINUTES"; nothing if it has never passed.
-last_pass() { awk -v "part=$1" '$1 == part { print $2, $3, $4 }' "$top/$PASSES_FILE"; }
+# last_pass PART: prints "COMMIT TIME MINUTES"; nothing if no pass is recorded.
+last_pass() { tr -d '\r' <"$top/$PASSES_FILE" | awk -v "part=$1" '$1 == part { print $2, $3, $4 }'; }
+
+# Ends the run if the table is damaged, as by a merge conflict.
+check_passes() {
+    local damaged
+    [ -r "$top/$PASSES_FILE" ] || die "cannot read $PASSES_FILE: restore it from git"
+    damaged=$(grep -m1 -nvE '^(#.*|[a-z0-9.-]+ +[0-9a-f]{7,40} +[0-9]{4}-[0-9TZ:-]+ +[0-9-]+)?[[:space:]]*$' \
+        "$top/$PASSES_FILE") || return 0
+    die "$PASSES_FILE:${damaged%%:*}: want a part, a commit, a time and minutes, not '${damaged#*:}'"
+}
+
+# list_passes PART...
+list_passes() {
+    local part commit time minutes
+    printf '%-21s %-9s %-18s %s\n' part commit 'last pass' minutes
+    for part; do
+        read -r commit time minutes < <(last_pass "$part") || true
+        printf '%-21s %-9s %-18s %s\n' "$part" "${commit:--}" "${time:-not recorded}" "${minutes:--}"
+    done
+}
 
 # Prints the part that has never passed, or else the one whose commit is oldest. The time of the pass decides
 # between equal commits, and stands in for one that this clone lacks.

@@ -85,7 +85,7 @@ advance_shard() {
     local shard
     shard=$(current_shard)
     echo $((shard % SHARDS + 1)) >"$top/$SHARD_FILE"
-    say "the gate now runs shard $(current_shard) of $SHARDS: commit $SHARD_FILE with your change"
+    say "the gate now runs shard $(current_shard) of $SHARDS: commit $SHARD_FILE"
 }
 
 # Prints the classes of `mode`.
@@ -104,6 +104,7 @@ classes_of_mode() {
 select_tests() {
     units=yes hosts=yes
     { classes_of_mode; [ -z "$since" ] || changed_classes; } | sort -u >"$work/selected"
+    [ "$mode" != fast ] || sed -i '/IT\.java$/d' "$work/selected"
     exclude_unselected
     grep -q 'Test\.java$' "$work/selected" || units=no
     grep -q 'IT\.java$' "$work/selected" || hosts=no

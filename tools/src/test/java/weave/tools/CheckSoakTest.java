@@ -79,7 +79,24 @@ class CheckSoakTest {
         String stale =
                 "awk '!/^#/ { print $1 }' $PASSES_FILE | sort | comm -23 -"
                         + " <(soak_parts_named|sort)";
-        assertEquals(List.of(), CheckScript.run(stale));
+        assertEquals(List.of(), CheckScript.run("check_passes; " + stale));
+    }
+
+    @Test
+    void shouldNameTheLineWhenTheTableOfPassesIsDamaged(@TempDir Path top) throws Exception {
+        String script =
+                """
+                printf '%s\\r\\n' 'one 0123abcd 2020-01-15T00:00Z 5' '' >$PASSES_FILE
+                check_passes; last_pass one
+                echo '<<<<<<< HEAD' >>$PASSES_FILE
+                ! (check_passes)
+                """;
+        assertEquals(
+                List.of(
+                        "0123abcd 2020-01-15T00:00Z 5",
+                        "test: tools/src/check/soak-passes:3: want a part, a commit, a time and"
+                                + " minutes, not '<<<<<<< HEAD'"),
+                CheckScript.runIn(top, script));
     }
 
     @Test
