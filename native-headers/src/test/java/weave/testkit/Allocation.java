@@ -20,7 +20,7 @@ public final class Allocation {
      */
     public static long bytes(int runs, Runnable work) {
         if (Seed.rounds(runs) < runs) {
-            repeat(Seed.rounds(runs), work);
+            repeat(2 * Seed.rounds(runs), work);
             return 0;
         }
         long begin = System.nanoTime();

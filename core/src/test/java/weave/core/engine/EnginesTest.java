@@ -323,7 +323,7 @@ class EnginesTest {
         b.repeat(frame(BROADCAST, 0x02_0000_0000_0BL, 200));
         c.repeat(frame(BROADCAST, MAC_C, 60));
         assertEquals(0, Allocation.bytes(20_000, this::work));
-        assertTrue(c.read(DataplaneCounter.FRAMES_INJECTED) > 10_000);
+        assertTrue(c.read(DataplaneCounter.FRAMES_INJECTED) > Seed.rounds(10_000));
         assertEquals(0, a.read(DataplaneCounter.HAND_OVER_OVERFLOW));
     }
 
@@ -344,6 +344,6 @@ class EnginesTest {
         c.repeat(frame(BROADCAST, MAC_C, 60));
         assertEquals(0, Allocation.bytes(3_000, this::work));
         assertEquals(0, a.read(DataplaneCounter.CAPTURED_MALFORMED));
-        assertTrue(a.read(DataplaneCounter.FRAMES_SENT) > 20 * 3_000);
+        assertTrue(a.read(DataplaneCounter.FRAMES_SENT) > Seed.rounds(20 * 3_000));
     }
 }

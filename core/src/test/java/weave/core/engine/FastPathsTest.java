@@ -367,7 +367,7 @@ class FastPathsTest {
                             b.work();
                             b.engine.events().drain((type, buffer, index, length) -> {});
                         }));
-        assertTrue(b.read(DataplaneCounter.FRAMES_SENT) > 5_000);
+        assertTrue(b.read(DataplaneCounter.FRAMES_SENT) > Seed.rounds(5_000));
         assertTrue(b.read(DataplaneCounter.FRAMES_INJECTED) > 5_000);
     }
 

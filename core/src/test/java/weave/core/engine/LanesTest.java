@@ -161,7 +161,7 @@ class LanesTest {
         b.ports.forEach(port -> port.keepNothing());
 
         assertEquals(0, Allocation.bytes(5_000, this::work));
-        assertTrue(a.read(DataplaneCounter.DATAGRAMS_SENT_ON_LANES) > 5_000);
+        assertTrue(a.read(DataplaneCounter.DATAGRAMS_SENT_ON_LANES) > Seed.rounds(5_000));
     }
 
     private void work() {

@@ -155,7 +155,7 @@ class OuterClassTest {
                     b.work();
                 };
         assertEquals(0, Allocation.bytes(20_000, work));
-        assertTrue(b.read(DataplaneCounter.FRAMES_INJECTED) > 10_000);
+        assertTrue(b.read(DataplaneCounter.FRAMES_INJECTED) > Seed.rounds(10_000));
     }
 
     private void enableEcn() {

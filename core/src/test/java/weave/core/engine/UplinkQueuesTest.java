@@ -202,6 +202,6 @@ class UplinkQueuesTest {
                             sender.work();
                             receiver.work();
                         }));
-        assertTrue(receiver.read(DataplaneCounter.FRAMES_RECEIVED) > 5_000);
+        assertTrue(receiver.read(DataplaneCounter.FRAMES_RECEIVED) > Seed.rounds(5_000));
     }
 }

@@ -126,6 +126,8 @@ class SideTest {
                         side.judge(remote, PortSet.WITHOUT_PORTS).isAllowed());
             }
         }
-        assertTrue(Math.min(allowed, denied) > 2_000, allowed + " allowed, " + denied + " not");
+        assertTrue(
+                Math.min(allowed, denied) > Seed.rounds(2_000),
+                allowed + " allowed, " + denied + " not");
     }
 }
