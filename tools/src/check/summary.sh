@@ -65,6 +65,7 @@ all_results() {
             outcome = "failed"
             message = of("message") == "" ? "no message" : of("message")
             gsub(/&#10;|\t/, " | ", message)
+            gsub(/&lt;/, "<", message); gsub(/&gt;/, ">", message); gsub(/&quot;/, "\"", message)
             message = substr(message, 1, 600)
             frames = 3
         }
