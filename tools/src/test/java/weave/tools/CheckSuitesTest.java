@@ -170,7 +170,7 @@ class CheckSuitesTest {
     }
 
     private static List<String> list(String options) throws Exception {
-        return CheckScript.run("tools/check --list " + options);
+        return CheckScript.run("tools/check --list " + options + " 2>/dev/null");
     }
 
     private static Set<String> classesOutsideTheSoak(String tags) {

@@ -368,7 +368,7 @@ class FastPathsTest {
                             b.engine.events().drain((type, buffer, index, length) -> {});
                         }));
         assertTrue(b.read(DataplaneCounter.FRAMES_SENT) > Seed.rounds(5_000));
-        assertTrue(b.read(DataplaneCounter.FRAMES_INJECTED) > 5_000);
+        assertTrue(b.read(DataplaneCounter.FRAMES_INJECTED) > Seed.rounds(5_000));
     }
 
     // --- Tools.
