@@ -318,17 +318,31 @@ final class Devices implements AutoCloseable {
         try (Links links = new Links();
                 TrafficControl control = new TrafficControl()) {
             GuestPrograms guests = new GuestPrograms(control, NAME_PREFIX + bridge);
-            List<Link> had =
-                    links.all().stream()
-                            .filter(link -> !guests.hasTapCallOnly(link))
-                            .filter(guests::detach)
-                            .toList();
+            List<Link> had = detachAll(guests, links.all());
             // All programs go first: as soon as a device is deleted, somebody else may get its
             // port.
             had.stream()
                     .filter(link -> link.kind().equals(VXLAN) || isStandIn(link))
                     .forEach(links::delete);
             return had.size();
+        }
+    }
+
+    /** Returns the links that had a program. */
+    private static List<Link> detachAll(GuestPrograms guests, List<Link> links) {
+        try {
+            return links.stream()
+                    .filter(link -> !guests.hasTapCallOnly(link))
+                    .filter(guests::detach)
+                    .toList();
+        } catch (LinuxException refused) {
+            // A kernel without BPF has never run the datapath. If its devices exist, only this
+            // process lacks the system call, and the programs may still forward.
+            if (refused.errno() == Errno.ENOSYS
+                    && links.stream().noneMatch(link -> link.name().startsWith(VXLAN_PREFIX))) {
+                return List.of();
+            }
+            throw refused;
         }
     }
 
