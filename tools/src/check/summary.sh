@@ -65,7 +65,7 @@ all_results() {
             outcome = "failed"
             message = of("message") == "" ? "no message" : of("message")
             gsub(/&#10;|\t/, " | ", message)
-            gsub(/&lt;/, "<", message); gsub(/&gt;/, ">", message); gsub(/&quot;/, "\"", message)
+            gsub(/&lt;/, "<", message); gsub(/&gt;/, ">", message); gsub(/&quot;|&apos;/, "\"", message)
             message = substr(message, 1, 600)
             frames = 3
         }
