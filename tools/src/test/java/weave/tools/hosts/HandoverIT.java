@@ -152,19 +152,26 @@ class HandoverIT {
     void shouldLoseNothingWhenTheReleasedDaemonHandsOver() throws Exception {
         program = Host.releasedWeaved();
         start("fastdp", "--datapath=vxlan");
+        boolean savesWorkloads = !two.releasedVersion().equals("0.1.0");
 
-        // The second upgrade must not trust what the first has saved.
+        // After a release that saves none, the second upgrade must not trust the first one's file.
         for (int upgrades = 1; upgrades <= 2; upgrades++) {
             two.by(Host.WEAVED).handOver(flags);
-            two.awaitLogCount("Keeping the enforced policies", upgrades, Host.SOON);
+            if (savesWorkloads) {
+                two.awaitLogCount("Network policy is on", 2 * upgrades, Host.SOON);
+            } else {
+                two.awaitLogCount("Keeping the enforced policies", upgrades, Host.SOON);
+            }
             Await.until(
                     "the successor enforces its own tables",
                     Host.SOON,
                     () -> !two.weave("policy", "status").stdout().contains("waiting for"));
             requireAllUnaffected();
             if (upgrades == 1) {
-                // The release itself starts without the other host's workloads.
                 two.by(program).handOver(flags);
+            }
+            if (upgrades == 1 && !savesWorkloads) {
+                // The release itself starts without the other host's workloads.
                 one.awaitCarriedBy("fastdp", two);
                 Box.awaitReaches(left.namespace(), right.ip(), Host.SOON);
                 betweenHosts.clear();

@@ -77,6 +77,10 @@ final class Host implements AutoCloseable {
         return Released.distribution().resolve("bin/weaved").toString();
     }
 
+    String releasedVersion() {
+        return run(List.of(releasedWeaved(), "--version")).orFail().strip().split(" ")[1];
+    }
+
     String nickname() {
         return nickname;
     }

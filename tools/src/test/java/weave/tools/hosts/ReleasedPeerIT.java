@@ -99,11 +99,11 @@ class ReleasedPeerIT {
     void shouldShowTheVersionOfAPeerWhenItIsUpgradedAndRolledBack() {
         makeHosts();
         start(current, true);
-        String old = released.run(List.of(Host.releasedWeaved(), "--version")).orFail().strip();
-        assertNotEquals("weaved " + Version.current(), old);
+        String old = released.releasedVersion();
+        assertNotEquals(Version.current(), old);
         for (String program : List.of(Host.releasedWeaved(), Host.WEAVED, Host.releasedWeaved())) {
             released.by(program).start();
-            String version = program.equals(Host.WEAVED) ? Version.current() : old.split(" ")[1];
+            String version = program.equals(Host.WEAVED) ? Version.current() : old;
             VersionsIT.awaitVersion(current, released, version);
             released.terminate();
         }
