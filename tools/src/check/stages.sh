@@ -94,7 +94,7 @@ kernel_tests() {
     shift
     "$top/tools/kernel-lab" --no-build --cpus 1 --timeout "${run_seconds:-2400}" --report "$report" "$@" \
         | tee -a "$work/kernel-lab.$report.log" \
-        || grep -qsE '^<(failure|error)[ >]' "$top"/tools/target/kernel-lab-reports/TEST-*-"$report".xml \
+        || grep -qsE '^ *<(failure|error)[ >]' "$top"/tools/target/kernel-lab-reports/TEST-*-"$report".xml \
         || complain "tools/kernel-lab $* failed"
 }
 
