@@ -3,6 +3,7 @@ package weave.gossip.dns.server;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -21,15 +22,35 @@ public final class FakeUpstream implements AutoCloseable {
     private final UnaryOperator<byte[]> answers;
     private final AtomicInteger asked = new AtomicInteger();
 
+    private record Sockets(ServerSocket tcp, DatagramSocket udp) {
+        private static final int ATTEMPTS_MAX = 100;
+
+        /** A port that is free for TCP may be in use for UDP. */
+        static Sockets bind(InetAddress address) throws IOException {
+            for (int attempt = 1; ; attempt++) {
+                ServerSocket tcp = new ServerSocket(0, 50, address);
+                try {
+                    return new Sockets(tcp, new DatagramSocket(tcp.getLocalPort(), address));
+                } catch (BindException taken) {
+                    tcp.close();
+                    if (attempt == ATTEMPTS_MAX) {
+                        throw taken;
+                    }
+                }
+            }
+        }
+    }
+
     /**
      * @param answers of a query its answer, {@code null} for none
      */
     public FakeUpstream(UnaryOperator<byte[]> answers) throws IOException {
         this.answers = answers;
         InetAddress loopback = InetAddress.getByName("127.0.0.1");
-        tcp = new ServerSocket(0, 50, loopback);
+        Sockets sockets = Sockets.bind(loopback);
+        tcp = sockets.tcp();
+        udp = sockets.udp();
         address = new InetSocketAddress(loopback, tcp.getLocalPort());
-        udp = new DatagramSocket(address);
         Thread.ofVirtual().start(this::serveUdp);
         Thread.ofVirtual().start(this::serveTcp);
     }
