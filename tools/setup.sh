@@ -351,11 +351,17 @@ check_push_name() {
         || refuse "--push wants REGISTRY/NAME:TAG, such as registry.example.org/weaved:0.2.0, not $1"
 }
 
+# For awk programs that read JUnit's reports: of(NAME) is the value of this XML attribute in the line, or empty.
+# shellcheck disable=SC2016 # the dollar is awk's
+AWK_ATTRIBUTE='
+    function of(name) {
+        return match($0, " " name "=\"[^\"]*") \
+            ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : ""
+    }'
+
 # Reads JUnit's reports and prints how many tests they have in all, failed and skipped.
 counts_of_reports() {
-    tr '\n' ' ' | grep -o '<testsuite [^>]*' | awk '
-        function of(name) { return match($0, " " name "=\"[0-9]+") ? \
-            substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) + 0 : 0 }
+    tr '\n' ' ' | grep -o '<testsuite [^>]*' | awk "$AWK_ATTRIBUTE"'
         { tests += of("tests"); failed += of("failures") + of("errors"); skipped += of("skipped") }
         END { print tests + 0, failed + 0, skipped + 0 }'
 }

@@ -33,11 +33,7 @@ unfinished_classes() {
 # message with the first frames of our own code.
 all_results() {
     # shellcheck disable=SC2016 # the dollar is awk's
-    reports -exec awk -v 'OFS=\t' '
-        function of(name) {
-            return match($0, " " name "=\"[^\"]*") \
-                ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : ""
-        }
+    reports -exec awk -v 'OFS=\t' "$AWK_ATTRIBUTE"'
         function flush() {
             if (outcome != "") print stage, attempt, class, test, outcome, message
             outcome = ""

@@ -39,11 +39,7 @@ print_stages() {
 # Prints each class's seconds and name.
 elapsed_of_classes() {
     # shellcheck disable=SC2016 # the dollar is awk's
-    reports -exec awk '
-        function of(name) {
-            return match($0, " " name "=\"[^\"]*") \
-                ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : ""
-        }
+    reports -exec awk "$AWK_ATTRIBUTE"'
         FILENAME ~ /-rerun[^\/]*$/ { next }
         FILENAME !~ /kernel-lab/ && /<testsuite / {
             name = of("name")
