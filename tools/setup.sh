@@ -93,21 +93,25 @@ say() { printf '%s: %s\n' "$program" "$*"; }
 die() { printf '%s: %s\n' "$program" "$*" >&2; exit 1; }
 refuse() { printf '%s: %s (see --help)\n' "$program" "$*" >&2; exit 2; }
 
+# every SECONDS COMMAND...: repeats the command until it is killed or the script has ended. For the background.
+every() {
+    local silence
+    # A pipe that nobody writes to: a `sleep` would outlive this and hold on to the output.
+    exec {silence}<> <(:)
+    while ! read -rt "$1" -u "$silence" && kill -0 $$ 2>/dev/null; do "${@:2}"; done
+}
+
+say_still() { say "still $1, $((SECONDS - $2)) s"; }
+
 # patiently WHAT COMMAND...: runs a command that may take long, and says every 8 s that it still does.
 patiently() {
-    local what=$1 began=$SECONDS status=0 teller silence at_exit=''
+    local what=$1 began=$SECONDS status=0 teller at_exit=''
     shift
     # One that is killed as soon as it starts would clean up in the caller's place.
     # A subshell shows its parent's trap without having it.
     [ $BASHPID != $$ ] || at_exit=$(trap -p EXIT)
     trap - EXIT
-    (
-        # A pipe that nobody writes to: a `sleep` would outlive this and hold on to the output.
-        exec {silence}<> <(:)
-        while ! read -rt 8 -u "$silence" && kill -0 $$ 2>/dev/null; do
-            say "still $what, $((SECONDS - began)) s"
-        done
-    ) &
+    every 8 say_still "$what" "$began" &
     teller=$!
     eval "$at_exit"
     "$@" || status=$?

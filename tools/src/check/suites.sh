@@ -116,6 +116,9 @@ select_tests() {
     [ "$mode$hosts" != changedno ] || [ -n "$(selected_with 'Privileged|InKernelLab')" ] || mode=fast
 }
 
+# Prints the classes that the run has: `selected` may also name those of the soak.
+selected_classes() { { unit_classes; end_to_end_classes; } | sort | comm -12 - "$work/selected"; }
+
 exclude_unselected() {
     { echo '**/*$*'; test_classes | sort | comm -23 - "$work/selected"; } >"$work/excluded"
 }

@@ -16,16 +16,10 @@ stage() {
     echo "$SECONDS $(cpu_seconds) $*" >>"$work/stages"
 }
 
+say_progress() { say "$(minutes "$SECONDS"): $(reports | wc -l) of about $1 test classes have run"; }
+
 # Says regularly how many of the selected classes have run, until it is killed.
-show_progress() {
-    local silence classes
-    classes=$({ unit_classes; end_to_end_classes; } | sort | comm -12 - "$work/selected" | wc -l)
-    # A pipe that nobody writes to: a `sleep` would outlive this.
-    exec {silence}<> <(:)
-    while ! read -rt "$PROGRESS_SECONDS" -u "$silence"; do
-        say "$(minutes "$SECONDS"): $(reports | wc -l) of about $classes test classes have run"
-    done
-}
+show_progress() { every "$PROGRESS_SECONDS" say_progress "$(selected_classes | wc -l)"; }
 
 print_stages() {
     [ -e "$work/stages" ] || return 0
