@@ -135,17 +135,17 @@ soak_script() { "$top/tools/$1" "${@:2}" && echo "$report_suffix" >>"$work/scrip
 soak_released() {
     local tree=$work/released-$1 tags='released&!first'
     [ "$1" != first ] || tags='released&!later'
-    build_release "${RELEASES[$1]}" "$tree" || return
+    build_release "${RELEASES[$1]}" "$tree" && released_image "$tree/tools/target/package" "$tree-image" || return
     local -x WEAVED_RELEASED=$tree/tools/target/dist WEAVED_RELEASED_IMAGE=$tree-image
     [ "$1" = first ] || soak_kernel process --tests weave.tools.hosts.ReleasedEspIT
     parallel_tests "$WITH_SOAK" "-Dgroups=$tags&!alone" && soak_tagged "$tags&alone"
 }
 
-# build_release COMMIT FOLDER: builds its package in FOLDER, and its image in FOLDER-image.
+# build_release COMMIT FOLDER: builds its package in FOLDER/tools/target/package. Also for tools/package-lab.
 build_release() {
-    mkdir "$2" && git -C "$top" archive "$1" | tar -x -C "$2" \
-        && (cd "$2" && patiently "building $1" mvn -B -q -DskipTests -Dspotless.check.skip=true -Ppackage package) \
-        && released_image "$2/tools/target/package" "$2-image"
+    mkdir -p "$2" || return
+    git -C "$top" archive "$1" | tar -x -C "$2" || { say "this clone lacks the commit $1" >&2; return 1; }
+    (cd "$2" && patiently "building $1" mvn -B -q -DskipTests -Dspotless.check.skip=true -Ppackage package)
 }
 
 # released_image PACKAGES FOLDER: leaves image.tar and weave.yaml in FOLDER. The package gets another

@@ -9,10 +9,8 @@ build_released_package() {
     [ ! -e "$released" ] || return 0
     set_up build package
     say "rollback: building $commit"
-    mkdir -p "$tree" "$CACHE"
-    git -C "$top" archive "$commit" | tar -x -C "$tree" || die "this clone lacks the commit $commit"
-    (cd "$tree" && patiently building mvn -B -q -DskipTests -Dspotless.check.skip=true -Ppackage package) \
-        || die "cannot build $commit"
+    build_release "$commit" "$tree" || die "cannot build $commit"
+    mkdir -p "$CACHE"
     mv "$tree"/tools/target/package/weaved_*.deb "$released.$$"
     mv "$released.$$" "$released"
 }

@@ -21,6 +21,7 @@ class CheckSoakTest {
             download_host_software() { :; }
             unpack_sid() { :; }
             build_release() { :; }
+            released_image() { :; }
             soak_script() { :; }
             run_tests() {
                 local option groups=none
