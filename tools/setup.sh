@@ -157,26 +157,29 @@ is_right_program() {
     grep -qE "$pattern" <<<"$("$1" "$argument" 2>&1 </dev/null)"
 }
 
-# unpack_program COMMAND PACKAGE: leaves only this program of a Debian package in UNPACKED_PROGRAMS.
+# unpack_program COMMAND PACKAGE FOLDER: leaves only this program of a Debian package in the folder. It is
+# unpacked on the same file system, so that it appears atomically.
 unpack_program() (
-    download=$(mktemp -d) && cd "$download" || exit
+    mkdir -p "$3" && download=$(mktemp -d "$3/.download.XXXXXX") || exit
     trap 'rm -rf "$download"' EXIT
+    cd "$download" || exit
     apt_quietly -o APT::Sandbox::User=root download "$2" 2>/dev/null \
         || { read_package_lists && apt_quietly -o APT::Sandbox::User=root download "$2"; } || exit
-    dpkg-deb -x ./*.deb root && mkdir -p "$UNPACKED_PROGRAMS" || exit
-    find root -type f -path "*bin/$1" -exec mv {} "$UNPACKED_PROGRAMS/" \;
+    dpkg-deb -x ./*.deb root && find root -type f -path "*bin/$1" -exec mv {} .. \; && [ -x "../$1" ]
 )
 
 # use_right_programs WHO...: where a command of theirs is another program of the same name, puts Debian's in
 # front of it on the PATH. Installing it instead would remove the other one's package.
 use_right_programs() {
-    local name package found
-    PATH=$PATH:/usr/sbin:/sbin
+    local name package found folder
+    for folder in /usr/sbin /sbin; do
+        [[ :$PATH: = *:$folder:* ]] || PATH+=:$folder
+    done
     while read -r name package; do
         ! is_right_program "$name" || continue
         found=$(command -v "$name")
         say "$found is not the $name of the package $package: using that one from $UNPACKED_PROGRAMS"
-        [ -x "$UNPACKED_PROGRAMS/$name" ] || unpack_program "$name" "$package" </dev/null || true
+        [ -x "$UNPACKED_PROGRAMS/$name" ] || unpack_program "$name" "$package" "$UNPACKED_PROGRAMS" </dev/null || true
         PATH=$UNPACKED_PROGRAMS:$PATH
         is_right_program "$name" || die "needs the $name of the package $package in place of $found: install it"
     done < <(needed_by "$@")
@@ -286,15 +289,12 @@ install_helm() {
 # conda-forge has no promtool. Debian 12 has it in the package prometheus, whose installation would start a
 # server, so the program is only unpacked.
 install_promtool() (
-    folder=$CACHE/promtool package=promtool
-    [ ! -e "$folder/complete" ] || exit 0
+    folder=$CACHE/promtool/bin package=promtool
+    [ ! -x "$folder/promtool" ] || exit 0
     say "downloading promtool from Debian"
     apt-cache show prometheus >/dev/null 2>&1 || patiently "reading the lists of packages" read_package_lists
     apt-cache show promtool 2>/dev/null | grep '^Version:' >/dev/null || package=prometheus
-    rm -rf "$folder" && mkdir -p "$folder" && cd "$folder" || exit
-    patiently downloading apt_quietly -o APT::Sandbox::User=root download "$package" \
-        || die "apt-get could not download $package"
-    dpkg-deb --fsys-tarfile ./*.deb | tar -x --strip-components=2 ./usr/bin/promtool && rm ./*.deb && touch complete
+    patiently downloading unpack_program promtool "$package" "$folder" || die "apt-get could not download $package"
 )
 
 # For the tests beside firewalls and a resolver, which install these packages only in their own machines:

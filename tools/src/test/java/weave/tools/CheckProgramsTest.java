@@ -47,4 +47,24 @@ class CheckProgramsTest {
                         .formatted(top.resolve("bin/arping")),
                 CheckScript.runIn(top, OTHER_ARPING + script).getLast());
     }
+
+    @Test
+    void shouldLeaveOnlyTheProgramWhenItIsUnpackedOrMissing(@TempDir Path top) throws Exception {
+        String script =
+                """
+                offered=any
+                unpack_program arping package $top/unpacked
+                unpack_program other package $top/unpacked || echo missing
+                ls -A unpacked
+                """;
+
+        assertEquals(List.of("missing", "arping"), CheckScript.runIn(top, OTHER_ARPING + script));
+    }
+
+    @Test
+    void shouldAddEachSystemFolderOnceWhenCalledAgain() throws Exception {
+        String script = "PATH=/usr/bin:/bin; use_right_programs; use_right_programs; echo $PATH";
+
+        assertEquals(List.of("/usr/bin:/bin:/usr/sbin:/sbin"), CheckScript.run(script));
+    }
 }
