@@ -11,6 +11,9 @@ module weave.nativeheaders {
     exports weave.linux.openvswitch;
     exports weave.linux.openssl to
             weave.gossip;
+    exports weave.linux.process to
+            weave.bench,
+            weave.tools;
     exports weave.linux.sodium to
             weave.gossip;
     exports weave.linux.socket;

@@ -1442,6 +1442,7 @@ static void print_fcntl(void)
     CONSTANT(F_GETFL);
     CONSTANT(F_SETFL);
     CONSTANT(F_DUPFD_CLOEXEC);
+    CONSTANT(FIONREAD);
 }
 
 static void print_linux_ethtool(void)

@@ -15,6 +15,7 @@ public final class Files {
     public static final int F_GETFL = 3;
     public static final int F_SETFL = 4;
     public static final int F_DUPFD_CLOEXEC = 1030;
+    public static final int FIONREAD = 0x541B;
 
     private static final MethodHandle OPEN = Downcalls.withErrno("open", 3, 2);
     private static final MethodHandle CLOSE = Downcalls.withErrno("close", 1);
@@ -23,6 +24,7 @@ public final class Files {
     private static final MethodHandle WRITEV = Downcalls.withErrno("writev", 3);
     private static final MethodHandle IOCTL = Downcalls.withErrno("ioctl", 3, 2);
     private static final MethodHandle DUP3 = Downcalls.withErrno("dup3", 3);
+    private static final MethodHandle PIPE2 = Downcalls.withErrno("pipe2", 2);
     private static final MethodHandle FCNTL = Downcalls.withErrno("fcntl", 3, 2);
 
     private Files() {}
@@ -92,6 +94,16 @@ public final class Files {
                                             (long) oldFd,
                                             (long) newFd,
                                             (long) flags));
+        } catch (Throwable thrown) {
+            throw Downcalls.unreachable(thrown);
+        }
+    }
+
+    /** {@code pipe2(2)}: 0. The read and the write end are put at {@code address}, an int each. */
+    public static int pipe2(CallState state, long address, int flags) {
+        try {
+            return state.resultOf(
+                    (int) (long) PIPE2.invokeExact(state.captured, address, (long) flags));
         } catch (Throwable thrown) {
             throw Downcalls.unreachable(thrown);
         }
