@@ -10,11 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import weave.linux.process.ProgramResult;
+import weave.linux.process.ProgramResult.Ending;
+import weave.linux.process.ProgramRun;
 import weave.tools.support.AtomicFile;
 import weave.tools.support.FileTrouble;
 
@@ -34,7 +37,8 @@ public final class CniFiles {
     private static final String OUTDATED = "10-weave.conf";
 
     private static final int CONFIGURATION_BYTES_MAX = 1 << 20;
-    private static final int VERSION_TIMEOUT_SECONDS = 10;
+    private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(10);
+    private static final int VERSION_LENGTH_MAX = 1 << 16;
 
     private final List<Path> programs;
     private final Path configurations;
@@ -219,19 +223,13 @@ public final class CniFiles {
         ProcessBuilder builder = new ProcessBuilder(plugin.toString());
         builder.environment().put("CNI_COMMAND", "VERSION");
         builder.redirectError(ProcessBuilder.Redirect.DISCARD);
-        Process process = builder.start();
         try {
-            process.getOutputStream().close();
-            // The output is one line, which fits into the pipe's buffer.
-            if (!process.waitFor(VERSION_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                return "";
-            }
-            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            ProgramResult result =
+                    new ProgramRun(builder, VERSION_TIMEOUT, VERSION_LENGTH_MAX).run();
+            return result.ending() == Ending.EXITED ? result.output() : "";
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return "";
-        } finally {
-            process.destroyForcibly();
         }
     }
 

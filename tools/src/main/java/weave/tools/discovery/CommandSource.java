@@ -23,7 +23,7 @@ record CommandSource(Path program, Duration timeout) implements PeerSource {
 
     @Override
     public List<String> read() throws IOException, InterruptedException {
-        return new OperatorCommand(program, timeout, "weaved-peers-command")
-                .read(PeerListText::read);
+        return new OperatorCommand(program, timeout)
+                .read(PeerListText.LENGTH_MAX, PeerListText::read);
     }
 }

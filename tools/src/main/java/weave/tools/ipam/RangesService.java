@@ -53,9 +53,7 @@ public final class RangesService implements Service {
         this.ranges = ranges;
         this.hasLeft = hasLeft;
         this.loop = loop;
-        var command =
-                new OperatorCommand(
-                        settings.program(), OperatorCommand.TIMEOUT, "weaved-ranges-command");
+        var command = new OperatorCommand(settings.program(), OperatorCommand.TIMEOUT);
         this.publisher = new RangesPublisher(command, settings.interval(), System::nanoTime);
     }
 

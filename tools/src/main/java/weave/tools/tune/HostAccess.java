@@ -7,12 +7,16 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import weave.kernel.uplink.XdpFeatures;
+import weave.linux.process.ProgramResult;
+import weave.linux.process.ProgramResult.Ending;
+import weave.linux.process.ProgramRun;
 import weave.tools.support.TerminalText;
 
 /**
@@ -35,6 +39,9 @@ public record HostAccess(Path root, Programs programs, IntFunction<Optional<Bool
     /** An ordinary user's PATH lacks these on Debian. */
     private static final List<String> SYSTEM_FOLDERS = List.of("/usr/sbin", "/sbin");
 
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final int OUTPUT_LENGTH_MAX = 16 << 20;
+
     public static HostAccess local() {
         return new HostAccess(Path.of("/"), HostAccess::execute, XdpFeatures::hasZeroCopy);
     }
@@ -42,10 +49,16 @@ public record HostAccess(Path root, Programs programs, IntFunction<Optional<Bool
     private static String execute(List<String> command) throws IOException {
         List<String> whole = new ArrayList<>(command);
         whole.set(0, locate(command.getFirst()));
-        Process process = new ProcessBuilder(whole).redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        if (process.onExit().join().exitValue() != 0) {
+        ProcessBuilder builder = new ProcessBuilder(whole).redirectErrorStream(true);
+        ProgramResult result =
+                new ProgramRun(builder, TIMEOUT, OUTPUT_LENGTH_MAX).runUninterruptibly();
+        if (result.ending() != Ending.EXITED) {
+            boolean isLate = result.ending() == Ending.TIMED_OUT;
+            throw new IOException(
+                    command.getFirst() + (isLate ? " timed out" : ": its output is too long"));
+        }
+        String output = result.output();
+        if (result.status() != 0) {
             throw new IOException(TerminalText.oneLine(output.strip().replace("\n", "; ")));
         }
         return output;

@@ -66,6 +66,17 @@ class PeerSourcesTest {
     }
 
     @Test
+    void shouldReadTheOutputWhenAChildKeepsItOpen() throws Exception {
+        String script = "sleep 600 & echo $! >\"$0.pid\"; sleep 0.2; echo a; sleep 0.2";
+        try {
+            assertEquals(List.of("a"), command(script, CommandSource.TIMEOUT).read());
+        } finally {
+            long pid = Long.parseLong(Files.readString(folder.resolve("list.pid")).strip());
+            ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    @Test
     void shouldKillTheCommandAndItsChildWhenItTimesOut() throws IOException {
         var source = command("sleep 600 & echo $! >\"$0.pid\"; wait", Duration.ofSeconds(2));
         assertEquals("timed out after 2 s", failure(source));

@@ -161,7 +161,7 @@ class RangesCommandTest {
     }
 
     private RangesPublisher publisher(String script) throws IOException {
-        var command = new OperatorCommand(program(script), SOON, "test-command");
+        var command = new OperatorCommand(program(script), SOON);
         return new RangesPublisher(command, INTERVAL, () -> now.toNanos());
     }
 

@@ -6,15 +6,15 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import weave.linux.process.ProgramRun;
 import weave.tools.host.firewall.Commands;
-import weave.tools.support.task.Threads;
 
 /** What this host tells of itself: files of the kernel and the output of common programs. */
 final class HostFacts {
     private static final int OUTPUT_LENGTH_MAX = 16 << 20;
-    private static final long PATIENCE_SECONDS = 20;
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final List<String> JVM_PROPERTIES =
             List.of("java.vm.name", "java.vm.version", "java.vendor", "java.home", "os.arch");
 
@@ -117,30 +117,14 @@ final class HostFacts {
 
     /** Output and complaints of a program, or why there are none. */
     private static String run(List<String> command) {
-        String line = String.join(" ", command);
+        ProcessBuilder builder =
+                new ProcessBuilder(Commands.resolved(command)).redirectErrorStream(true);
         try {
-            Process process =
-                    new ProcessBuilder(Commands.resolved(command))
-                            .redirectErrorStream(true)
-                            .start();
-            process.getOutputStream().close();
-            Thread watchdog = Threads.start("weave-timeout", () -> endLate(process));
-            byte[] output = process.getInputStream().readNBytes(OUTPUT_LENGTH_MAX);
-            process.destroy();
-            watchdog.interrupt();
-            return new String(output, StandardCharsets.UTF_8);
+            return new ProgramRun(builder, TIMEOUT, OUTPUT_LENGTH_MAX)
+                    .runUninterruptibly()
+                    .output();
         } catch (IOException e) {
-            return line + ": not run: " + e.getMessage() + "\n";
-        }
-    }
-
-    private static void endLate(Process process) {
-        try {
-            if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            return String.join(" ", command) + ": not run: " + e.getMessage() + "\n";
         }
     }
 }

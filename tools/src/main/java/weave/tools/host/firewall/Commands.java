@@ -8,15 +8,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import weave.tools.support.task.Threads;
+import weave.linux.process.ProgramResult;
+import weave.linux.process.ProgramResult.Ending;
+import weave.linux.process.ProgramRun;
 
 /** Programs of the host: whether they are there, and what they answer. */
 public final class Commands {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final List<String> SYSTEM_FOLDERS = List.of("/usr/sbin", "/sbin");
+
+    /** The rules of a large cluster fit, but a program that never stops cannot fill the heap. */
+    private static final int OUTPUT_LENGTH_MAX =
+            (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 4);
 
     private Commands() {}
 
@@ -71,76 +75,44 @@ public final class Commands {
 
     private static String run(
             List<String> command, String input, Duration timeout, UnaryOperator<String> reason) {
+        ProgramResult result = execute(command, input, timeout);
+        String program = command.getFirst();
+        if (Thread.currentThread().isInterrupted()) {
+            throw new FirewallException("interrupted while " + program + " ran");
+        }
+        if (result.ending() == Ending.TIMED_OUT) {
+            throw new FirewallException(program + " timed out after " + timeout.toSeconds() + " s");
+        }
+        if (result.ending() == Ending.TOO_LONG) {
+            throw new FirewallException(program + ": its output is too long");
+        }
+        if (result.status() != 0) {
+            String line = lastLine(reason.apply(result.errors()), result.status());
+            throw new FirewallException(String.join(" ", command) + ": " + line);
+        }
+        return result.output();
+    }
+
+    private static ProgramResult execute(List<String> command, String input, Duration timeout) {
+        ProcessBuilder builder = new ProcessBuilder(resolved(command));
+        builder.environment()
+                .merge("PATH", String.join(":", SYSTEM_FOLDERS), (a, b) -> a + ":" + b);
+        builder.environment().put("LC_ALL", "C");
         try {
-            ProcessBuilder builder = new ProcessBuilder(resolved(command));
-            builder.environment()
-                    .merge("PATH", String.join(":", SYSTEM_FOLDERS), (a, b) -> a + ":" + b);
-            builder.environment().put("LC_ALL", "C");
-            Process process = builder.start();
-            CompletableFuture<Void> end = endingAfter(timeout, process);
-            CompletableFuture<String> errors = reading(process);
-            try (var stdin = process.getOutputStream()) {
-                stdin.write(input.getBytes(StandardCharsets.UTF_8));
-            } catch (IOException _) {
-                // It ended before it had read all; its status tells why.
-            }
-            var output =
-                    new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            boolean hasEnded = process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            if (!hasEnded || !end.complete(null)) {
-                throw new FirewallException(
-                        command.getFirst() + " timed out after " + timeout.toSeconds() + " s");
-            }
-            if (process.exitValue() != 0) {
-                String line = lastLine(reason.apply(errors.join()), process);
-                throw new FirewallException(String.join(" ", command) + ": " + line);
-            }
-            return output;
+            return new ProgramRun(builder, timeout, OUTPUT_LENGTH_MAX)
+                    .withInput(input.getBytes(StandardCharsets.UTF_8))
+                    .runUninterruptibly();
         } catch (IOException e) {
             throw new FirewallException(command.getFirst() + ": " + e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new FirewallException("interrupted while " + command.getFirst() + " ran");
         }
     }
 
-    /** Ends it, unless the result is completed before: who reads from it might wait for ever. */
-    private static CompletableFuture<Void> endingAfter(Duration timeout, Process process) {
-        CompletableFuture<Void> end = new CompletableFuture<>();
-        end.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
-                .exceptionally(_ -> {
-                    List<ProcessHandle> children = process.descendants().toList();
-                    // Not by the process itself, which would close what is being read.
-                    process.toHandle().destroyForcibly();
-                    children.forEach(ProcessHandle::destroyForcibly);
-                    return null;
-                });
-        return end;
-    }
-
-    private static CompletableFuture<String> reading(Process process) {
-        CompletableFuture<String> text = new CompletableFuture<>();
-        Threads.start(
-                "weaved-command",
-                () -> {
-                    try {
-                        text.complete(
-                                new String(
-                                        process.getErrorStream().readAllBytes(),
-                                        StandardCharsets.UTF_8));
-                    } catch (IOException e) {
-                        text.complete(e.getMessage());
-                    }
-                });
-        return text;
-    }
-
-    private static String lastLine(String errors, Process process) {
+    private static String lastLine(String errors, int status) {
         return errors.lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())
                 .reduce((first, second) -> first.startsWith("Error occurred") ? first : second)
-                .orElse("exit status " + process.exitValue());
+                .orElse("exit status " + status);
     }
 
     private static List<Path> folders() {

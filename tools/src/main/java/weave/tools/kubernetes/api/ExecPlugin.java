@@ -11,13 +11,11 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
-import weave.tools.support.task.Threads;
+import weave.linux.process.ProgramResult;
+import weave.linux.process.ProgramResult.Ending;
+import weave.linux.process.ProgramRun;
 
 /**
  * Gets credentials from a kubeconfig's credential plugin, and caches them until they expire or the
@@ -65,52 +63,34 @@ final class ExecPlugin implements Credentials.Provider {
     }
 
     private byte[] run() throws IOException, InterruptedException {
-        Process process = start();
-        FutureTask<byte[]> output = new FutureTask<>(() -> awaitOutput(process));
-        Threads.start("weaved-exec-plugin", output);
-        try {
-            return output.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            throw new IOException(config + " timed out", e);
-        } catch (ExecutionException e) {
-            throw new IOException(config + " failed: " + e.getCause().getMessage(), e);
-        } finally {
-            if (process.isAlive()) {
-                var descendants = process.descendants().toList();
-                process.toHandle().destroyForcibly();
-                descendants.forEach(ProcessHandle::destroyForcibly);
-            }
+        ProgramResult result = execute();
+        if (result.ending() == Ending.TIMED_OUT) {
+            throw new IOException(config + " timed out");
         }
+        if (result.ending() == Ending.TOO_LONG) {
+            throw new IOException(config + " failed: its output is too long");
+        }
+        if (result.status() != 0) {
+            throw new IOException(
+                    "%s failed: exit status %s; run it to see its messages"
+                            .formatted(config, result.status()));
+        }
+        return result.outputBytes();
     }
 
-    private Process start() throws IOException {
+    private ProgramResult execute() throws IOException, InterruptedException {
         ProcessBuilder builder =
                 new ProcessBuilder(config.command()).redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment().remove("WEAVE_PASSWORD");
         builder.environment().putAll(config.environment());
         try {
-            return builder.start();
+            return new ProgramRun(builder, timeout, CredentialSource.LENGTH_MAX).run();
         } catch (IOException e) {
             Throwable reason = e.getCause() == null ? e : e.getCause();
             String hint = config.installHint().isBlank() ? "" : "; " + config.installHint();
             throw new IOException(
                     ApiClient.oneLine("cannot start " + config + ": " + reason.getMessage() + hint),
                     e);
-        }
-    }
-
-    private static byte[] awaitOutput(Process process) throws IOException, InterruptedException {
-        process.getOutputStream().close();
-        try (var in = process.getInputStream()) {
-            byte[] output = in.readNBytes(CredentialSource.LENGTH_MAX + 1);
-            if (output.length > CredentialSource.LENGTH_MAX) {
-                throw new IOException("its output is too long");
-            }
-            if (process.waitFor() != 0) {
-                throw new IOException(
-                        "exit status " + process.exitValue() + "; run it to see its messages");
-            }
-            return output;
         }
     }
 

@@ -47,6 +47,25 @@ class CommandsTest {
         assertEquals("", Commands.run(List.of("true"), LONG));
     }
 
+    @Test
+    void shouldReturnTheOutputWhenAChildHoldsTheStreams() {
+        String script = "exec 3<&0; sleep " + FOR_EVER + " <&3 & echo rules; sleep 0.2";
+
+        String output =
+                assertTimeoutPreemptively(
+                        SOON, () -> Commands.run(List.of("sh", "-c", script), LONG));
+
+        assertEquals("rules\n", output);
+    }
+
+    @Test
+    void shouldFailWhenTheOutputNeverEnds() {
+        assertEquals(
+                "yes: its output is too long",
+                assertThrows(FirewallException.class, () -> Commands.run(List.of("yes"), ""))
+                        .getMessage());
+    }
+
     private static void assertEnded(List<String> command, String input) {
         FirewallException late =
                 assertTimeoutPreemptively(

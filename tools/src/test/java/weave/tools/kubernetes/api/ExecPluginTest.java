@@ -128,6 +128,16 @@ class ExecPluginTest {
     }
 
     @Test
+    void shouldTakeTheTokenWhenAChildKeepsTheOutputOpen() throws IOException {
+        writePlugin("sleep 600 & echo $! >pid; status \"'token':'t'\"; sleep 0.2");
+        try {
+            assertEquals("t", token(provider(EXEC + "}")));
+        } finally {
+            Shell.run(folder, "kill $(cat pid)");
+        }
+    }
+
+    @Test
     void shouldShowTheInstallHintWhenThePluginIsMissing() throws IOException {
         Credentials.Provider provider = provider(EXEC + ", installHint: \"get\\nit\"}");
 
