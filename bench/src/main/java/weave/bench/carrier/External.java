@@ -47,11 +47,11 @@ public final class External implements Carrier {
             whole.add("WEAVE_BENCH_HOST" + side.number() + "_IP=" + Lab.hostIp(side));
             whole.add("WEAVE_BENCH_BOX" + side.number() + "_CIDR=" + Lab.containerCidr(side));
         }
-        whole.addAll(List.of("sh", "-c", command + "\n"));
-        Commands.Result result = Commands.runDetached(whole, lab.folder().resolve("command.log"));
+        whole.addAll(List.of("sh", "-c", "exec 2>&1; " + command + "\n"));
+        Commands.Result result = Commands.run(whole);
         if (result.exit() != 0) {
-            throw new BenchException(
-                    name + ": exit status " + result.exit() + ": " + result.stdout());
+            String output = Commands.oneLine(result.stdout() + result.stderr());
+            throw new BenchException(name + ": exit status " + result.exit() + ": " + output);
         }
         return Ends.containers(lab);
     }

@@ -1,20 +1,19 @@
 package weave.bench.lab;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import weave.linux.process.ProgramResult;
+import weave.linux.process.ProgramRun;
 
 /** Runs other programs to their end. */
 public final class Commands {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final int OUTPUT_LENGTH_MAX = 64 << 20;
     private static final List<String> FURTHER_FOLDERS =
             List.of("/usr/local/sbin", "/usr/sbin", "/sbin");
 
@@ -47,51 +46,23 @@ public final class Commands {
         return result.stdout;
     }
 
-    /** Runs a command, which may fail. */
+    /** Runs a command, which may fail, and may leave other processes behind. */
     public static Result run(List<String> command) {
+        String line = String.join(" ", command);
         try {
-            return finish(new ProcessBuilder(command).start(), command);
+            ProgramResult result =
+                    new ProgramRun(new ProcessBuilder(command), TIMEOUT, OUTPUT_LENGTH_MAX).run();
+            return switch (result.ending()) {
+                case EXITED -> new Result(result.status(), result.output(), result.errors());
+                case TIMED_OUT ->
+                        throw new BenchException(
+                                "did not exit within " + TIMEOUT.toSeconds() + " s: " + line);
+                case TOO_LONG -> throw new BenchException(line + ": its output is too long");
+            };
         } catch (IOException e) {
             throw new BenchException(oneLine(e.getMessage()));
-        }
-    }
-
-    /**
-     * Runs a command that may leave other processes behind. Its output goes to a file, from which
-     * the result's text is read: those processes would keep a pipe open, and we would wait for its
-     * end.
-     */
-    public static Result runDetached(List<String> command, Path log) {
-        try {
-            Process process =
-                    new ProcessBuilder(command)
-                            .redirectErrorStream(true)
-                            .redirectOutput(log.toFile())
-                            .start();
-            Result result = finish(process, command);
-            return new Result(result.exit, oneLine(Files.readString(log)), "");
-        } catch (IOException e) {
-            throw new BenchException(oneLine(e.getMessage()));
-        }
-    }
-
-    private static Result finish(Process process, List<String> command) throws IOException {
-        process.getOutputStream().close();
-        FutureTask<String> stdout = reading(process.getInputStream());
-        FutureTask<String> stderr = reading(process.getErrorStream());
-        try {
-            if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                end(process);
-                throw new BenchException(
-                        "did not exit within "
-                                + TIMEOUT.toSeconds()
-                                + " s: "
-                                + String.join(" ", command));
-            }
-            return new Result(process.exitValue(), stdout.get(), stderr.get());
-        } catch (InterruptedException | ExecutionException e) {
-            end(process);
-            throw new BenchException(String.join(" ", command) + ": " + e.getMessage());
+        } catch (InterruptedException _) {
+            throw new BenchException(line + ": interrupted");
         }
     }
 
@@ -109,12 +80,5 @@ public final class Commands {
 
     public static String oneLine(String text) {
         return String.valueOf(text).strip().replaceAll("\\s*[\r\n]+\\s*", "; ");
-    }
-
-    private static FutureTask<String> reading(InputStream from) {
-        FutureTask<String> text =
-                new FutureTask<>(() -> new String(from.readAllBytes(), StandardCharsets.UTF_8));
-        Thread.ofVirtual().start(text);
-        return text;
     }
 }
