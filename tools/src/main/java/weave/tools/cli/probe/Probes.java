@@ -22,6 +22,7 @@ import weave.kernel.link.Links;
 import weave.kernel.link.Neighbours;
 import weave.kernel.link.Route;
 import weave.kernel.link.Routes;
+import weave.linux.LinuxException;
 import weave.tools.cli.check.CheckLine;
 import weave.tools.cli.client.NameClient;
 import weave.tools.cli.client.ProbeClient;
@@ -40,8 +41,8 @@ import weave.tools.support.http.HttpAddress;
 
 /**
  * Tests paths with real traffic, and reports one line for each path and IP family as soon as it is
- * known. The methods throw {@link ProbeException} or {@link weave.linux.LinuxException} if nothing
- * can be tested, and {@link IOException} if the daemon does not answer.
+ * known. The methods throw {@link ProbeException} or {@link LinuxException} if nothing can be
+ * tested, and {@link IOException} if the daemon does not answer.
  */
 public final class Probes {
     private static final String SUBJECT = "probe";
@@ -253,7 +254,7 @@ public final class Probes {
     }
 
     /** To the host's address, and through it to the host's own router. */
-    private void toGateway(End source, InetAddress from, InetAddress gateway) throws IOException {
+    private void toGateway(End source, InetAddress from, InetAddress gateway) {
         List<Service> ping = List.of(Service.PING);
         test("the gateway", source, from, gateway, new Destination.Host(), ping, _ -> Payload.NONE);
         boolean isIpv4 = Cidr.ofOne(from).isIpv4();
@@ -271,7 +272,7 @@ public final class Probes {
                             new Service(Protocol.UDP, DISCARD_PORT),
                             Service.PING);
             // A router that answers the host must answer its containers too.
-            boolean answers = isIpv4 && router.get().isReachable(ROUTER_TIMEOUT_MILLIS);
+            boolean answers = isIpv4 && answers(router.get());
             if (isIpv4 && !answers && lacksMac(router.get())) {
                 String text =
                         "to %s: the host's router %s does not answer ARP"
@@ -285,6 +286,15 @@ public final class Probes {
         }
     }
 
+    /** False also if the host's routing discards the request, which the probe then names. */
+    private static boolean answers(InetAddress router) {
+        try {
+            return router.isReachable(ROUTER_TIMEOUT_MILLIS);
+        } catch (IOException prohibited) {
+            return false;
+        }
+    }
+
     /** Links without MAC addresses, such as tunnels, need none. */
     private static boolean lacksMac(InetAddress router) {
         try (Routes routes = new Routes();
@@ -294,6 +304,8 @@ public final class Probes {
                     .flatMap(route -> links.byIndex(route.linkIndex()))
                     .filter(link -> link.mac() != 0 && neighbours.macOf(link, router).isEmpty())
                     .isPresent();
+        } catch (LinuxException blackholeOrProhibit) {
+            return false;
         }
     }
 

@@ -11,6 +11,7 @@ import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Link;
 import weave.kernel.link.Namespace;
 import weave.tools.host.OwnLinks;
+import weave.tools.host.routing.RouteFault;
 import weave.tools.observe.probe.FlowCapture.Sighting;
 import weave.tools.observe.probe.Loss.Place;
 
@@ -127,6 +128,36 @@ final class PathView implements AutoCloseable {
         return explain(loss, last, attempts, isTemporary);
     }
 
+    /** The routing rule or route that stops a flow to this host or through it. */
+    private Optional<Verdict> misrouted(Loss loss, boolean hasCulprit) {
+        boolean isRouted =
+                destination instanceof Destination.Host
+                        || destination instanceof Destination.Outside;
+        if (!isRouted || loss.place() != Place.THIS_HOST) {
+            return Optional.empty();
+        }
+        FlowRouting routing = new FlowRouting(bridge, flow);
+        // The request may have been translated before it was routed, so a seen drop comes first.
+        boolean isUnexplained = loss.kind() != PacketKind.REPLY && !hasCulprit;
+        Optional<RouteFault> ofRequest =
+                isUnexplained && loss.kind() == PacketKind.REQUEST
+                        ? routing.ofRequest()
+                        : Optional.empty();
+        return ofRequest
+                .map(fault -> stops("the request stops on this host", fault))
+                .or(() ->
+                        routing.ofReply(destination, isUnexplained, host().sightings())
+                                .map(fault ->
+                                        stops(
+                                                "the reply does not go to the bridge " + bridge,
+                                                fault)));
+    }
+
+    private Verdict stops(String what, RouteFault fault) {
+        String text = flow.label() + ": " + what + ", because of " + fault.cause();
+        return new Verdict(Verdict.Outcome.STOPS, text, fault.remedy());
+    }
+
     private Verdict explain(Loss loss, Attempt last, int attempts, boolean isTemporary) {
         long sent =
                 source().sightings().stream()
@@ -145,6 +176,11 @@ final class PathView implements AutoCloseable {
         if (culprit.isEmpty() && loss.place() == Place.BETWEEN) {
             culprit = host().underlayCulprit();
         }
+        boolean isCertain = culprit.filter(one -> !one.startsWith(Inspector.SUSPECT)).isPresent();
+        Optional<Verdict> misrouted = misrouted(loss, isCertain);
+        if (misrouted.isPresent()) {
+            return misrouted.get();
+        }
         if (culprit.isEmpty()
                 && loss.kind() == PacketKind.SOLICITATION
                 && destination instanceof Destination.Outside) {
@@ -154,7 +190,6 @@ final class PathView implements AutoCloseable {
                     "check that the address or the container's gateway exists, and that its host"
                             + " is connected");
         }
-        boolean isCertain = culprit.filter(one -> !one.startsWith(Inspector.SUSPECT)).isPresent();
         Place place = loss.place() == Place.BETWEEN && isCertain ? Place.THIS_HOST : loss.place();
         // Inside a namespace's stack, a lost request and a lost reply look the same.
         boolean isInStack =
