@@ -1,2 +1,2 @@
-/** Direct routing: the workloads' addresses for the kernel, findings and metrics. COLD. */
+/** Direct routing's addresses, findings and metrics, and findings about the host's routes. COLD. */
 package weave.tools.routing;

@@ -25,6 +25,7 @@ import weave.tools.host.BridgeWatch;
 import weave.tools.host.monitor.HostMonitor;
 import weave.tools.ipam.IpamOptions;
 import weave.tools.ipam.IpamSettings;
+import weave.tools.routing.HostRoutesService;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.AttachService;
 import weave.tools.workload.EndpointListener;
@@ -51,6 +52,7 @@ record ContainerServices(
     Optional<AttachService> addTo(Services services, Optional<BridgeWatch> watch) {
         var attach = services.require("containers", () -> Optional.of(attach(watch)));
         services.add(FirewallService.NAME, this::hostFirewall);
+        services.add(HostRoutesService.NAME, this::hostRoutes);
         services.add("cni", () -> attach.map(this::cni));
         services.add("plugin", this::plugin);
         var autoAttach = services.add("docker", () -> attach.flatMap(this::autoAttach));
@@ -75,18 +77,27 @@ record ContainerServices(
                 ports);
     }
 
+    private FirewallService.Settings firewallSettings() {
+        return new FirewallService.Settings(
+                config.node(),
+                config.of(FirewallOptions.class),
+                dnsPort(),
+                config.of(IpamOptions.class).map(IpamSettings::range),
+                config.dns().ipv6Block());
+    }
+
     private Optional<FirewallService> hostFirewall() {
-        DnsConfig dns = config.dns();
-        var settings =
-                new FirewallService.Settings(
-                        config.node(),
-                        config.of(FirewallOptions.class),
-                        dns.enabled() ? dns.address().getPort() : 0,
-                        config.of(IpamOptions.class).map(IpamSettings::range),
-                        dns.ipv6Block());
         return target.host() instanceof HostMonitor host
-                ? Optional.of(new FirewallService(settings, host, target.firewall()))
+                ? Optional.of(new FirewallService(firewallSettings(), host, target.firewall()))
                 : Optional.empty();
+    }
+
+    private Optional<HostRoutesService> hostRoutes() {
+        return Optional.of(new HostRoutesService(config.node(), dnsPort(), workloads));
+    }
+
+    private int dnsPort() {
+        return config.dns().enabled() ? config.dns().address().getPort() : 0;
     }
 
     private CniService cni(AttachService attach) {

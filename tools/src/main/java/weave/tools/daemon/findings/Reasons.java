@@ -130,6 +130,12 @@ public final class Reasons {
     /** Warn: {@code --configure-firewall} cannot change firewalld or ufw; the message says why. */
     public static final String FIREWALL_NOT_CONFIGURED = "FirewallNotConfigured";
 
+    /**
+     * Warn or fail: a routing rule or route, such as a VPN's, takes the host's replies from
+     * containers; a warning if it covers only unused addresses. Run the printed commands.
+     */
+    public static final String ROUTING_BLOCKS_CONTAINERS = "RoutingBlocksContainers";
+
     /** Warn: containers cannot reach other IPv6 networks. See docs/operating/addresses.md. */
     public static final String IPV6_FORWARDING_OFF = "Ipv6ForwardingOff";
 
