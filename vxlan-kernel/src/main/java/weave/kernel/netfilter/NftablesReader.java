@@ -36,6 +36,10 @@ import weave.linux.netlink.Nfgenmsg;
  */
 public final class NftablesReader implements AutoCloseable {
     private static final int SUBSYSTEM_SHIFT = 8;
+    private static final int NFT_MSG_GETTABLE = 1;
+    private static final int NFTA_TABLE_NAME = 1;
+    private static final int NFTA_TABLE_FLAGS = 2;
+    private static final int NFT_TABLE_F_DORMANT = 1;
 
     /** Two names of at most 256 bytes, and the headers. */
     private static final int REQUEST_LENGTH_MAX = 640;
@@ -50,6 +54,30 @@ public final class NftablesReader implements AutoCloseable {
     public NftablesReader(int family, String table) {
         this.family = family;
         this.table = table;
+    }
+
+    /**
+     * Whether the table's chains receive no packets; also if it does not exist.
+     *
+     * @throws LinuxException if the kernel refuses
+     */
+    public boolean isDormant() {
+        for (NetlinkMessage answer : dump("list tables of nftables", request(NFT_MSG_GETTABLE))) {
+            AttributeReader attributes = answer.attributes(Nfgenmsg.SIZE);
+            String name = "";
+            int flags = 0;
+            while (attributes.next()) {
+                switch (attributes.type()) {
+                    case NFTA_TABLE_NAME -> name = attributes.asString();
+                    case NFTA_TABLE_FLAGS -> flags = attributes.asNetworkInt();
+                    default -> {}
+                }
+            }
+            if (name.equals(table)) {
+                return (flags & NFT_TABLE_F_DORMANT) != 0;
+            }
+        }
+        return true;
     }
 
     /**

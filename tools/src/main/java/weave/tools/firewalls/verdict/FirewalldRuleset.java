@@ -2,12 +2,7 @@ package weave.tools.firewalls.verdict;
 
 import static weave.linux.netlink.NetfilterConstants.NFPROTO_INET;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import weave.kernel.netfilter.NftElement;
-import weave.kernel.netfilter.NftRule;
+import java.util.Optional;
 import weave.kernel.netfilter.NftablesReader;
 import weave.kernel.netfilter.RulesetMark;
 import weave.linux.LinuxException;
@@ -17,9 +12,8 @@ import weave.linux.LinuxException;
  * daemon in a container lacks. Each chain is read once, so an instance shows one moment.
  */
 public final class FirewalldRuleset implements Ruleset, AutoCloseable {
-    private final NftablesReader reader = new NftablesReader(NFPROTO_INET, "firewalld");
-    private final Map<String, List<NftRule>> chains = new HashMap<>();
-    private final Map<String, List<NftElement>> sets = new HashMap<>();
+    private final NftRuleset table =
+            new NftRuleset(NFPROTO_INET, "firewalld", _ -> Optional.empty());
 
     /** Whether the kernel has nftables, without which nothing else here can be used. */
     public static boolean isSupported() {
@@ -32,7 +26,7 @@ public final class FirewalldRuleset implements Ruleset, AutoCloseable {
     }
 
     public boolean exists() {
-        return !rules("filter_INPUT").isEmpty();
+        return !table.rules("filter_INPUT").isEmpty();
     }
 
     /** Whether firewalld is rebuilding its table, during which another table drops all packets. */
@@ -50,25 +44,11 @@ public final class FirewalldRuleset implements Ruleset, AutoCloseable {
     }
 
     private Verdict walk(String baseChain, Packet packet) {
-        return new ChainWalk(chain -> steps(chain, packet)).from(baseChain, false);
-    }
-
-    private List<Step> steps(String chain, Packet packet) {
-        List<Step> steps = new ArrayList<>();
-        for (NftRule rule : rules(chain)) {
-            new NftEvaluation(packet, set -> sets.computeIfAbsent(set, reader::elements))
-                    .run(rule)
-                    .ifPresent(steps::add);
-        }
-        return steps;
-    }
-
-    private List<NftRule> rules(String chain) {
-        return chains.computeIfAbsent(chain, reader::rules);
+        return table.verdict(baseChain, false, packet);
     }
 
     @Override
     public void close() {
-        reader.close();
+        table.close();
     }
 }

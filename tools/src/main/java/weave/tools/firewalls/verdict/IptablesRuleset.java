@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -22,11 +23,18 @@ public record IptablesRuleset(Function<IpFamily, SavedRules> tables) implements 
     private static final Pattern WORD = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*+\"|\\S+");
     private static final Pattern PORTS = Pattern.compile("\\d{1,5}([:,]\\d{1,5})*");
 
+    /** These test only what their options say; others, such as rpfilter, need no option. */
+    private static final Set<String> PASSIVE_MATCHES =
+            Set.of("tcp", "udp", "icmp6", "multiport", "conntrack", "state", "addrtype", "comment");
+
     @Override
     public Verdict verdict(Packet packet) {
-        SavedRules table = tables.apply(packet.family());
-        return new ChainWalk(chain -> steps(table, chain, packet))
-                .from(packet.hook(), table.drops(packet.hook()));
+        return verdict(tables.apply(packet.family()), packet.hook(), packet);
+    }
+
+    /** For any table, beginning at any chain. */
+    public static Verdict verdict(SavedRules table, String first, Packet packet) {
+        return new ChainWalk(chain -> steps(table, chain, packet)).from(first, table.drops(first));
     }
 
     private static List<Step> steps(SavedRules table, String chain, Packet packet) {
@@ -72,16 +80,28 @@ public record IptablesRuleset(Function<IpFamily, SavedRules> tables) implements 
     /** Empty if the result is unknown. */
     private static Optional<Boolean> test(String option, String value, Packet packet) {
         return switch (option) {
-            case "-m", "--comment" -> Optional.of(true);
+            case "-m" -> Optional.of(true).filter(_ -> PASSIVE_MATCHES.contains(value));
+            case "--comment" -> Optional.of(true);
             case "-i" -> Optional.of(isInterface(value, packet.input()));
             case "-o" -> Optional.of(isInterface(value, packet.output()));
             case "-s" -> contains(value, packet.source());
             case "-d" -> contains(value, packet.destination());
-            case "-p" -> Optional.of(value.equals(packet.protocolName()));
+            case "-p" ->
+                    Optional.of(
+                            value.equals(packet.protocolName())
+                                    || value.equals(String.valueOf(packet.protocol())));
+            case "--icmpv6-type" ->
+                    Optional.of(
+                            List.of("any", "" + packet.port(), packet.port() + "/0")
+                                    .contains(value));
             case "--dport", "--dports" -> hasPort(value, packet.port());
-            case "--ctstate", "--state" -> Optional.of(value.contains("NEW"));
+            case "--ctstate", "--state" ->
+                    Optional.of(
+                            value.contains(packet.isNeighbourDiscovery() ? "UNTRACKED" : "NEW"));
             case "--dst-type" ->
-                    Optional.of(value.contains("LOCAL")).filter(_ -> packet.output().isEmpty());
+                    Optional.of(value.contains("LOCAL"))
+                            .filter(_ ->
+                                    packet.output().isEmpty() && !packet.isNeighbourDiscovery());
             default -> Optional.empty();
         };
     }

@@ -30,9 +30,11 @@ import static weave.linux.netlink.NetfilterConstants.NFT_CT_STATUS;
 import static weave.linux.netlink.NetfilterConstants.NFT_GOTO;
 import static weave.linux.netlink.NetfilterConstants.NFT_JUMP;
 import static weave.linux.netlink.NetfilterConstants.NFT_LOOKUP_F_INV;
+import static weave.linux.netlink.NetfilterConstants.NFT_META_IIF;
 import static weave.linux.netlink.NetfilterConstants.NFT_META_IIFNAME;
 import static weave.linux.netlink.NetfilterConstants.NFT_META_L4PROTO;
 import static weave.linux.netlink.NetfilterConstants.NFT_META_NFPROTO;
+import static weave.linux.netlink.NetfilterConstants.NFT_META_OIF;
 import static weave.linux.netlink.NetfilterConstants.NFT_META_OIFNAME;
 import static weave.linux.netlink.NetfilterConstants.NFT_PAYLOAD_NETWORK_HEADER;
 import static weave.linux.netlink.NetfilterConstants.NFT_PAYLOAD_TRANSPORT_HEADER;
@@ -51,6 +53,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import weave.kernel.netfilter.NftData;
 import weave.kernel.netfilter.NftElement;
@@ -63,7 +66,12 @@ import weave.tools.host.firewall.IpFamily;
 final class NftEvaluation {
     private static final int REGISTER_LENGTH = 16;
     private static final int STATE_NEW = 8;
+    private static final int STATE_UNTRACKED = 64;
+    private static final int NFT_META_PROTOCOL = 1;
+    private static final int ETH_P_IP = 0x0800;
+    private static final int ETH_P_IPV6 = 0x86DD;
     private static final int PORT_OFFSET = 2;
+    private static final int IPV6_NEXT_HEADER_OFFSET = 6;
     private static final int IPV4_SOURCE_OFFSET = 12;
     private static final int IPV6_SOURCE_OFFSET = 8;
 
@@ -79,15 +87,25 @@ final class NftEvaluation {
     private static final int RANGE_SREG = 1;
     private static final int RANGE_OP = 2;
 
+    private static final Step MAY_ACCEPT = new Step(Action.ACCEPT, "", false);
+
+    /** They may take the packet out of the chain, to a fate that is not known here. */
+    private static final Set<String> DIVERTING = Set.of("queue", "synproxy", "target");
+
     private final Packet packet;
     private final Function<String, List<NftElement>> sets;
+    private final Function<String, Optional<Integer>> linkIndexes;
 
     /** Registers whose content is unknown are absent. */
     private final Map<Integer, byte[]> registers = new HashMap<>();
 
     private boolean isCertain = true;
 
-    NftEvaluation(Packet packet, Function<String, List<NftElement>> sets) {
+    NftEvaluation(
+            Packet packet,
+            Function<String, List<NftElement>> sets,
+            Function<String, Optional<Integer>> linkIndexes) {
+        this.linkIndexes = linkIndexes;
         this.packet = packet;
         this.sets = sets;
     }
@@ -102,8 +120,10 @@ final class NftEvaluation {
                 return step(verdict);
             }
             if (step.name().equals("lookup") && step.number(NFTA_LOOKUP_DREG) == NFT_REG_VERDICT) {
-                // firewalld writes no verdict maps; one that somebody has added may accept.
-                return Optional.of(new Step(Action.ACCEPT, "", false));
+                return mapped(step);
+            }
+            if (DIVERTING.contains(step.name())) {
+                return Optional.of(MAY_ACCEPT);
             }
             Optional<Boolean> continues = execute(step);
             if (continues.equals(Optional.of(false))) {
@@ -112,6 +132,18 @@ final class NftEvaluation {
             isCertain &= continues.isPresent();
         }
         return Optional.empty();
+    }
+
+    /** The step of a verdict map. */
+    private Optional<Step> mapped(NftExpression step) {
+        Optional<byte[]> key = key(step);
+        if (key.isEmpty()) {
+            return Optional.of(MAY_ACCEPT);
+        }
+        return element(step, key.get())
+                .flatMap(NftElement::data)
+                .flatMap(data ->
+                        data instanceof NftData.Verdict verdict ? step(verdict) : Optional.empty());
     }
 
     private Optional<Step> step(NftData.Verdict verdict) {
@@ -137,7 +169,7 @@ final class NftEvaluation {
             case "bitwise" -> load(step.number(NFTA_BITWISE_DREG), masked(step));
             case "cmp" -> register(step.number(NFTA_CMP_SREG)).map(value -> compare(step, value));
             case "range" -> register(step.number(RANGE_SREG)).map(value -> isInRange(step, value));
-            case "lookup" -> register(step.number(NFTA_LOOKUP_SREG)).flatMap(k -> lookup(step, k));
+            case "lookup" -> lookup(step);
             case "counter", "log" -> Optional.of(true);
             default -> {
                 registers.clear();
@@ -161,6 +193,10 @@ final class NftEvaluation {
         return switch (key) {
             case NFT_META_IIFNAME -> Optional.of(name(packet.input()));
             case NFT_META_OIFNAME -> Optional.of(name(packet.output()));
+            case NFT_META_IIF -> linkIndexes.apply(packet.input()).map(NftEvaluation::word);
+            case NFT_META_OIF -> linkIndexes.apply(packet.output()).map(NftEvaluation::word);
+            case NFT_META_PROTOCOL ->
+                    Optional.of(networkShort(family == NFPROTO_IPV4 ? ETH_P_IP : ETH_P_IPV6));
             case NFT_META_NFPROTO -> Optional.of(new byte[] {(byte) family});
             case NFT_META_L4PROTO -> Optional.of(new byte[] {(byte) packet.protocol()});
             default -> Optional.empty();
@@ -171,9 +207,10 @@ final class NftEvaluation {
         return Arrays.copyOf(link.getBytes(StandardCharsets.UTF_8), REGISTER_LENGTH);
     }
 
-    private static Optional<byte[]> conntrack(int key) {
+    private Optional<byte[]> conntrack(int key) {
         return switch (key) {
-            case NFT_CT_STATE -> Optional.of(word(STATE_NEW));
+            case NFT_CT_STATE ->
+                    Optional.of(word(packet.isNeighbourDiscovery() ? STATE_UNTRACKED : STATE_NEW));
             case NFT_CT_STATUS -> Optional.of(word(0));
             default -> Optional.empty();
         };
@@ -184,6 +221,10 @@ final class NftEvaluation {
                 .order(ByteOrder.nativeOrder())
                 .putInt(value)
                 .array();
+    }
+
+    private static byte[] networkShort(int value) {
+        return ByteBuffer.allocate(Short.BYTES).putShort((short) value).array();
     }
 
     /** Only whether it is zero is right. */
@@ -197,12 +238,12 @@ final class NftEvaluation {
         int offset = step.number(NFTA_PAYLOAD_OFFSET);
         int length = step.number(NFTA_PAYLOAD_LEN);
         if (base == NFT_PAYLOAD_TRANSPORT_HEADER) {
-            boolean isPort = offset == PORT_OFFSET && length == Short.BYTES && packet.port() != 0;
-            return Optional.of(ByteBuffer.allocate(Short.BYTES).putShort((short) packet.port()))
-                    .filter(_ -> isPort)
-                    .map(ByteBuffer::array);
+            return transport(offset, length);
         }
         boolean isIpv4 = packet.family() == IpFamily.IPV4;
+        if (base == NFT_PAYLOAD_NETWORK_HEADER && !isIpv4 && offset == IPV6_NEXT_HEADER_OFFSET) {
+            return Optional.of(new byte[] {(byte) packet.protocol()}).filter(_ -> length == 1);
+        }
         int source = isIpv4 ? IPV4_SOURCE_OFFSET : IPV6_SOURCE_OFFSET;
         int size = isIpv4 ? Integer.BYTES : REGISTER_LENGTH;
         boolean isAddress = offset == source || offset == source + size;
@@ -210,6 +251,18 @@ final class NftEvaluation {
                 .filter(_ -> base == NFT_PAYLOAD_NETWORK_HEADER && isAddress && length <= size)
                 .map(InetAddress::getAddress)
                 .map(address -> Arrays.copyOf(address, length));
+    }
+
+    private Optional<byte[]> transport(int offset, int length) {
+        if (packet.isNeighbourDiscovery()) {
+            // The code is 0. So is the checksum here, which "th dport" would take for a port.
+            byte[] header = {(byte) packet.port(), 0, 0, 0};
+            return offset + length <= header.length
+                    ? Optional.of(Arrays.copyOfRange(header, offset, offset + length))
+                    : Optional.empty();
+        }
+        return Optional.of(networkShort(packet.port()))
+                .filter(_ -> offset == PORT_OFFSET && length == Short.BYTES && packet.port() != 0);
     }
 
     private Optional<byte[]> masked(NftExpression step) {
@@ -246,23 +299,32 @@ final class NftEvaluation {
         return isInside == (step.number(RANGE_OP) == NFT_CMP_EQ);
     }
 
-    /** Empty for a key of several fields. */
-    private Optional<Boolean> lookup(NftExpression step, byte[] key) {
-        List<NftElement> elements = sets.apply(step.set());
-        if (elements.stream().anyMatch(one -> one.isRange() || one.key().length != key.length)) {
-            return Optional.empty();
-        }
-        boolean hasIntervals = elements.stream().anyMatch(NftElement::isIntervalEnd);
-        boolean isMember =
-                elements.stream()
-                        .filter(one -> Arrays.compareUnsigned(one.key(), key) <= 0)
-                        .max(
-                                Comparator.comparing(NftElement::key, Arrays::compareUnsigned)
-                                        .thenComparing(one -> !one.isIntervalEnd()))
-                        .filter(one ->
-                                hasIntervals ? !one.isIntervalEnd() : Arrays.equals(one.key(), key))
-                        .isPresent();
+    private Optional<Boolean> lookup(NftExpression step) {
         int flags = step.numbers().getOrDefault(NFTA_LOOKUP_FLAGS, 0);
-        return Optional.of(isMember != ((flags & NFT_LOOKUP_F_INV) != 0));
+        boolean isInverted = (flags & NFT_LOOKUP_F_INV) != 0;
+        Optional<Boolean> holds =
+                key(step).map(key -> element(step, key).isPresent() != isInverted);
+        // A map overwrites a register.
+        registers.remove(step.number(NFTA_LOOKUP_DREG));
+        return holds;
+    }
+
+    /** Empty if it is unknown, or has several fields. */
+    private Optional<byte[]> key(NftExpression step) {
+        return register(step.number(NFTA_LOOKUP_SREG))
+                .filter(key ->
+                        sets.apply(step.set()).stream()
+                                .noneMatch(one -> one.isRange() || one.key().length != key.length));
+    }
+
+    private Optional<NftElement> element(NftExpression step, byte[] key) {
+        List<NftElement> elements = sets.apply(step.set());
+        boolean hasIntervals = elements.stream().anyMatch(NftElement::isIntervalEnd);
+        return elements.stream()
+                .filter(one -> Arrays.compareUnsigned(one.key(), key) <= 0)
+                .max(
+                        Comparator.comparing(NftElement::key, Arrays::compareUnsigned)
+                                .thenComparing(one -> !one.isIntervalEnd()))
+                .filter(one -> hasIntervals ? !one.isIntervalEnd() : Arrays.equals(one.key(), key));
     }
 }

@@ -9,8 +9,8 @@ import weave.tools.host.firewall.IpFamily;
  *
  * @param input the interface that it arrives on; empty if the host sends it
  * @param output the interface that it leaves by; empty if it is for the host
- * @param protocol {@link #TCP} or {@link #UDP}
- * @param port of the destination
+ * @param protocol {@link #TCP}, {@link #UDP}, or {@link #ICMPV6} for neighbour discovery
+ * @param port of the destination, or the ICMPv6 type
  * @param hasReversePath whether the host's route to the source uses the input interface
  */
 public record Packet(
@@ -24,6 +24,7 @@ public record Packet(
         boolean hasReversePath) {
     public static final int TCP = 6;
     public static final int UDP = 17;
+    public static final int ICMPV6 = 58;
 
     /** A packet for the host itself. */
     public static Packet toHost(
@@ -33,11 +34,20 @@ public record Packet(
     }
 
     public String protocolName() {
-        return protocol == TCP ? "tcp" : "udp";
+        return switch (protocol) {
+            case TCP -> "tcp";
+            case UDP -> "udp";
+            default -> "ipv6-icmp";
+        };
+    }
+
+    /** Connection tracking ignores neighbour discovery, whose destination may be a group. */
+    boolean isNeighbourDiscovery() {
+        return protocol == ICMPV6;
     }
 
     /** The name of netfilter's hook that filters it. */
-    String hook() {
+    public String hook() {
         if (input.isEmpty()) {
             return "OUTPUT";
         }
