@@ -25,7 +25,7 @@ final class ActiveFirewalls implements AutoCloseable {
     private static final String UFW_CHAIN = "ufw-before-input";
 
     /** Before firewalld 2.0, and since. */
-    private static final List<String> FIREWALLD_CHAINS = List.of("INPUT_ZONES", "INPUT_POLICIES");
+    static final List<String> FIREWALLD_CHAINS = List.of("INPUT_ZONES", "INPUT_POLICIES");
 
     private final Optional<FirewalldRuleset> nftables =
             FirewalldRuleset.isSupported() ? Optional.of(new FirewalldRuleset()) : Optional.empty();

@@ -43,7 +43,7 @@ public final class FirewallService implements Service {
     private static final Logger LOG = System.getLogger("weaved.host");
 
     /** For iptables-legacy, sysctls and the installation of firewalld, which nothing announces. */
-    private static final Duration POLL = Duration.ofSeconds(5);
+    static final Duration POLL = Duration.ofSeconds(5);
 
     private static final Duration PAUSE_MIN = Duration.ofMillis(100);
     private static final int PAUSE_FACTOR = 5;
@@ -180,13 +180,13 @@ public final class FirewallService implements Service {
 
     private Inputs inputs() throws IOException {
         return new Inputs(
-                nftablesMark(),
+                nftablesMark(host),
                 ActiveFirewalls.legacyMarks(),
                 settings.configures && FirewalldZone.isSupported(),
                 hasFirewall ? Optional.of(traffic()) : Optional.empty());
     }
 
-    private long nftablesMark() {
+    static long nftablesMark(HostState host) {
         try {
             return host.nftablesMark();
         } catch (LinuxException withoutNftables) {
@@ -196,7 +196,7 @@ public final class FirewallService implements Service {
 
     private NeededTraffic traffic() throws IOException {
         BridgeNetfilter netfilter = BridgeNetfilter.of(settings.node().bridge());
-        return NeededTraffic.of(settings, host, netfilter, hasIpv6Route(host.snapshot()));
+        return NeededTraffic.of(settings, host, netfilter, hasIpv6Route(settings, host.snapshot()));
     }
 
     private FirewalldFindings firewalld(Ruleset rules) {
@@ -246,7 +246,7 @@ public final class FirewallService implements Service {
         }
         if (running.isEmpty()) {
             settledZone = null;
-        } else if (settings.ipv6Block.isPresent() && !hasIpv6Route(host.snapshot())) {
+        } else if (settings.ipv6Block.isPresent() && !hasIpv6Route(settings, host.snapshot())) {
             addIpv6Route(settings.ipv6Block.get());
         }
     }
@@ -267,7 +267,7 @@ public final class FirewallService implements Service {
         }
     }
 
-    private boolean hasIpv6Route(HostSnapshot now) {
+    static boolean hasIpv6Route(Settings settings, HostSnapshot now) {
         Optional<Link> bridge = now.link(settings.node().bridge());
         if (settings.ipv6Block.isEmpty() || bridge.isEmpty()) {
             return false;
@@ -277,6 +277,8 @@ public final class FirewallService implements Service {
             return routes.to(settings.ipv6Block.get().address())
                     .filter(route -> route.linkIndex() == bridge.get().index() || !route.isPlain())
                     .isPresent();
+        } catch (LinuxException blackholeOrProhibit) {
+            return false;
         }
     }
 

@@ -97,15 +97,13 @@ record NeededTraffic(
         List<Integer> preferred = defaults.stream().map(Route::linkIndex).toList();
         List<LinkAddress> addresses = new ArrayList<>(now.addresses());
         addresses.sort(Comparator.comparing(own -> !preferred.contains(own.linkIndex())));
-        var bridges = new ContainerBridges(node.bridge(), node.dockerBridge());
         List<String> uplinks = new ArrayList<>();
         for (LinkAddress own : addresses) {
             Optional<String> link =
                     now.link(own.linkIndex())
-                            .filter(one -> one.isUp() && !own.address().isLinkLocalAddress())
-                            .map(Link::name)
-                            .filter(name -> !bridges.has(name))
-                            .filter(name -> !GUEST_BRIDGE.matcher(name).matches());
+                            .filter(one ->
+                                    isUplink(node, one) && !own.address().isLinkLocalAddress())
+                            .map(Link::name);
             link.filter(name -> !uplinks.contains(name)).ifPresent(uplinks::add);
             link.ifPresent(name ->
                     mesh.add(
@@ -118,6 +116,12 @@ record NeededTraffic(
         return uplinks;
     }
 
+    static boolean isUplink(NodeConfig node, Link link) {
+        return link.isUp()
+                && !new ContainerBridges(node.bridge(), node.dockerBridge()).has(link.name())
+                && !GUEST_BRIDGE.matcher(link.name()).matches();
+    }
+
     private void addDockerDns(String dockerBridge, HostSnapshot now, int port) {
         for (InetAddress server : addresses(now, dockerBridge)) {
             for (String link : List.of(dockerBridge, "docker_gwbridge")) {
@@ -128,7 +132,7 @@ record NeededTraffic(
         }
     }
 
-    private static List<InetAddress> addresses(HostSnapshot now, String link) {
+    static List<InetAddress> addresses(HostSnapshot now, String link) {
         return now.link(link).map(now::addressesOf).orElse(List.of()).stream()
                 .map(LinkAddress::address)
                 .filter(address -> !address.isLinkLocalAddress())

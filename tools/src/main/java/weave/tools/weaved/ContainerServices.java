@@ -21,6 +21,7 @@ import weave.tools.docker.proxy.ProxyOptions;
 import weave.tools.docker.proxy.ProxyService;
 import weave.tools.firewalls.FirewallOptions;
 import weave.tools.firewalls.FirewallService;
+import weave.tools.firewalls.Ipv6FirewallService;
 import weave.tools.host.BridgeWatch;
 import weave.tools.host.monitor.HostMonitor;
 import weave.tools.ipam.IpamOptions;
@@ -52,6 +53,7 @@ record ContainerServices(
     Optional<AttachService> addTo(Services services, Optional<BridgeWatch> watch) {
         var attach = services.require("containers", () -> Optional.of(attach(watch)));
         services.add(FirewallService.NAME, this::hostFirewall);
+        services.add(Ipv6FirewallService.NAME, this::ipv6Firewall);
         services.add(HostRoutesService.NAME, this::hostRoutes);
         services.add("cni", () -> attach.map(this::cni));
         services.add("plugin", this::plugin);
@@ -89,6 +91,12 @@ record ContainerServices(
     private Optional<FirewallService> hostFirewall() {
         return target.host() instanceof HostMonitor host
                 ? Optional.of(new FirewallService(firewallSettings(), host, target.firewall()))
+                : Optional.empty();
+    }
+
+    private Optional<Ipv6FirewallService> ipv6Firewall() {
+        return target.host() instanceof HostMonitor host && config.dns().ipv6Block().isPresent()
+                ? Optional.of(new Ipv6FirewallService(firewallSettings(), host, target.firewall()))
                 : Optional.empty();
     }
 

@@ -119,8 +119,8 @@ public final class Reasons {
     public static final String FIREWALL_RULES_MISSING = "FirewallRulesMissing";
 
     /**
-     * Warn or fail: firewalld or ufw blocks containers' traffic or DNS; a warning in the daemon's
-     * own zone. See docs/operating/connecting.md.
+     * Warn or fail: firewalld or ufw blocks containers' traffic or DNS, or any table of nftables or
+     * ip6tables their IPv6; a warning if that may be intended. See docs/operating/connecting.md.
      */
     public static final String FIREWALL_BLOCKS_CONTAINERS = "FirewallBlocksContainers";
 
