@@ -45,6 +45,8 @@ final class PathWatch {
         IDLE,
         CHECKING,
         SEARCHING,
+        /** The MTU in use gets a last probe before a lower one replaces it. */
+        RECHECKING,
         RESTING
     }
 
@@ -111,11 +113,11 @@ final class PathWatch {
 
     /** Takes the news that the neighbour has received a probe. */
     void acknowledged(int mtu, long nowNanos) {
-        if (mtu != candidate || state != State.CHECKING && state != State.SEARCHING) {
+        if (mtu != candidate || state == State.IDLE || state == State.RESTING) {
             return;
         }
         roundTripNanos = nowNanos - begunNanos;
-        if (state == State.CHECKING) {
+        if (state != State.SEARCHING) {
             rest(nowNanos);
             return;
         }
@@ -145,6 +147,11 @@ final class PathWatch {
     }
 
     private void lost(long nowNanos) {
+        if (state == State.RECHECKING) {
+            search.adopt(good);
+            rest(nowNanos);
+            return;
+        }
         if (state == State.CHECKING) {
             state = State.SEARCHING;
             good = PathMtuSearch.GOOD_ASSUMED;
@@ -159,7 +166,13 @@ final class PathWatch {
             return;
         }
         // If nothing at all was answered, the path is down, and not narrow.
-        if (good != search.innerMtu() && good != PathMtuSearch.GOOD_ASSUMED) {
+        if (good < search.innerMtu() && good != PathMtuSearch.GOOD_ASSUMED) {
+            // The first steps may have failed only because the path or TCP was down then.
+            state = State.RECHECKING;
+            propose(search.innerMtu(), stepPatience(), nowNanos);
+            return;
+        }
+        if (good > search.innerMtu() && good != PathMtuSearch.GOOD_ASSUMED) {
             search.adopt(good);
         }
         rest(nowNanos);

@@ -206,6 +206,18 @@ final class PathWatchTest {
     }
 
     @Test
+    void shouldKeepTheMtuWhenResponsesReturnDuringASearch() {
+        establish();
+        for (int seconds = 3; seconds < 10; seconds++) {
+            path.mtu = 0;
+            pass(seconds, true);
+            path.mtu = LINK_MTU;
+            pass(10, true);
+        }
+        assertEquals(LINK_MTU - OVERHEAD, path.lowestInnerMtu);
+    }
+
+    @Test
     void shouldAskNothingWhenNothingLongTravels() {
         establish();
         pass(5, false);
