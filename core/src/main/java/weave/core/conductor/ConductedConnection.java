@@ -109,8 +109,8 @@ final class ConductedConnection
     }
 
     /** To be called before anything else, for a neighbour that has lanes. */
-    void useLanes(LaneFactory factory) {
-        lanes = Optional.of(new ConductedLanes(factory, this::trafficSent));
+    void useLanes(LaneFactory factory, LaneLimits limits) {
+        lanes = Optional.of(new ConductedLanes(factory, this, limits));
     }
 
     /** See {@link ConductedLanes#status}. May be called on any thread. */
@@ -219,10 +219,13 @@ final class ConductedConnection
         allowLanes();
     }
 
-    void heartbeat(long uid, UdpAddress from, long nowNanos) {
+    void heartbeat(long uid, UdpAddress from, int localPort, long nowNanos) {
         heard = true;
         specialsReceived++;
         link.heartbeatReceived(uid, from.toSocketAddress(), nowNanos);
+        if (uid == connectionUid) {
+            lanes.ifPresent(own -> own.failover().arrived(from, localPort, false, nowNanos));
+        }
     }
 
     void fragmentationTestArrived() {
@@ -230,11 +233,14 @@ final class ConductedConnection
         link.fragmentationTestReceived();
     }
 
-    void probeArrived(int frameLength) {
+    void probeArrived(int frameLength, UdpAddress from, int localPort) {
         specialsReceived++;
         if (delivery == null || !delivery.takes(frameLength)) {
             link.probeReceived(frameLength);
+            return;
         }
+        boolean isReply = frameLength == DeliveryWatch.ECHO_REPLY_LENGTH;
+        lanes.ifPresent(own -> own.failover().arrived(from, localPort, isReply, System.nanoTime()));
     }
 
     /**
@@ -321,6 +327,14 @@ final class ConductedConnection
         special(SleeveLayout.DF, SpecialFrame.HEARTBEAT_LENGTH);
     }
 
+    /** Leaves from the main port, although lane 0 may be using another. */
+    void sendMainHeartbeat() {
+        specialsSent++;
+        int length = SpecialFrame.HEARTBEAT_LENGTH;
+        queue.specials().offerFromMainPort(sleeve.id(), SleeveLayout.DF, length, connectionUid);
+        queue.egressDoorbell().ring(state);
+    }
+
     @Override
     public void sendFragmentationTest() {
         special(SleeveLayout.NON_DF, SpecialFrame.FRAGMENTATION_TEST_LENGTH);
@@ -389,10 +403,14 @@ final class ConductedConnection
     public void remoteAddress(InetSocketAddress address) {
         UdpAddress next = UdpAddress.of(address);
         if (!sleeve.path().remoteAddress().isNone()) {
-            LOG.log(Level.INFO, logName + "peer UDP address changed to " + next);
+            // A neighbour whose main flow fails tries many ports.
+            boolean isLane = lanes.filter(own -> own.failover().isOnUsualHost(next)).isPresent();
+            LOG.log(
+                    isLane ? Level.DEBUG : Level.INFO,
+                    logName + "peer UDP address changed to " + next);
         }
-        sleeve.path().publishRemoteAddress(next);
-        lanes.ifPresent(ConductedLanes::remoteAddressChanged);
+        lanes.ifPresentOrElse(
+                own -> own.remoteAddress(next), () -> sleeve.path().publishRemoteAddress(next));
     }
 
     @Override
@@ -407,6 +425,12 @@ final class ConductedConnection
 
     @Override
     public void fragmentationWorks(boolean works) {
-        sleeve.path().publishFragments(works);
+        lanes.ifPresentOrElse(
+                own -> own.failover().fragmentationWorks(works),
+                () -> sleeve.path().publishFragments(works));
+    }
+
+    void warn(String message) {
+        LOG.log(Level.WARNING, logName + message);
     }
 }

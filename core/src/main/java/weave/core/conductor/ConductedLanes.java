@@ -3,7 +3,9 @@ package weave.core.conductor;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.LongSupplier;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import weave.core.engine.Engine;
 import weave.core.engine.EngineQueue;
 import weave.core.engine.Lane;
@@ -14,23 +16,31 @@ import weave.core.sleeve.SleeveLayout;
 import weave.core.sleeve.link.Deadline;
 import weave.core.sleeve.link.LaneControl;
 import weave.core.sleeve.link.LaneDemand;
+import weave.core.sleeve.link.LaneFailover;
 import weave.core.sleeve.link.LaneWatch;
 import weave.core.udp.LaneSocket;
+import weave.core.udp.LaneSockets;
 import weave.core.udp.UdpAddress;
 import weave.linux.call.CallState;
 
 /**
  * The further lanes of one sleeve connection. It creates them when either end first needs them,
  * gives them sockets while {@link LaneDemand} wants them, and publishes those that {@link
- * LaneWatch} has proved. Used on the conductor's thread, but for {@link #status}.
+ * LaneWatch} has proved. It ends them when they compete with their connection for a firewall's
+ * states. Used on the conductor's thread, but for {@link #status}.
  */
 final class ConductedLanes implements LaneWatch.Actions {
+    /** How long the neighbour is taken to have lanes after they were last heard. */
+    private static final long NEIGHBOUR_LANES_NANOS = TimeUnit.SECONDS.toNanos(60);
+
     private final SleeveConnection main;
     private final int count;
     private final Engine engine;
     private final ControlMessenger messenger;
     private final LaneFactory factory;
-    private final LongSupplier trafficSent;
+    private final ConductedConnection connection;
+    private final LaneLimits limits;
+    private final ConductedFailover failover;
     private final LaneWatch watch;
     private final LaneDemand demand = new LaneDemand(System.nanoTime());
     private final Deadline sample = new Deadline();
@@ -41,6 +51,14 @@ final class ConductedLanes implements LaneWatch.Actions {
 
     private boolean isCreating;
     private boolean isAllowed;
+
+    /** Whether a lane has ever worked towards the neighbour's present IP address. */
+    private boolean hasWorked;
+
+    /** Whether the main flow has been in doubt since the last report, which delays TCP too. */
+    private boolean wasPathDown;
+
+    private long neighbourLanesUntil = Long.MIN_VALUE;
     private int publishedLanes;
     private int publishedClasses;
 
@@ -50,17 +68,26 @@ final class ConductedLanes implements LaneWatch.Actions {
     private int keysDue;
     private volatile String status = "";
 
-    ConductedLanes(LaneFactory factory, LongSupplier trafficSent) {
+    ConductedLanes(LaneFactory factory, ConductedConnection connection, LaneLimits limits) {
         this.factory = factory;
         main = factory.main();
         count = factory.count();
         engine = factory.engine();
         messenger = factory.messenger();
-        this.trafficSent = trafficSent;
+        this.connection = connection;
+        this.limits = limits;
+        failover = new ConductedFailover(connection, this, engine);
         watch = new LaneWatch(this, count);
     }
 
-    /** The lanes in use, such as {@code 15/16}; empty while none is wanted. For any thread. */
+    ConductedFailover failover() {
+        return failover;
+    }
+
+    /**
+     * The lanes in use, such as {@code 15/16}, and why there are no more; empty while none is
+     * wanted and the path is not limited. For any thread.
+     */
     String status() {
         return status;
     }
@@ -71,7 +98,13 @@ final class ConductedLanes implements LaneWatch.Actions {
         update(nowNanos);
     }
 
-    void remoteAddressChanged() {
+    /** Takes the source of the neighbour's last heartbeat. */
+    void remoteAddress(UdpAddress address) {
+        if (!failover.isOnUsualHost(address)) {
+            hasWorked = false;
+            neighbourLanesUntil = Long.MIN_VALUE;
+        }
+        failover.remoteAddress(address);
         watch.restart();
         update(System.nanoTime());
     }
@@ -86,22 +119,35 @@ final class ConductedLanes implements LaneWatch.Actions {
 
     void control(int tag, byte[] payload, long nowNanos) {
         if (tag == LaneControl.REQUEST) {
-            messenger.sendControl(LaneControl.REPORT, respond(payload));
+            messenger.sendControl(LaneControl.REPORT, respond(payload, nowNanos));
+            update(nowNanos);
         } else if (tag == LaneControl.REPORT) {
             watch.report(payload, nowNanos);
             heard |= watch.usable();
+            wasPathDown = false;
+            if (watch.usable() != 0) {
+                hasWorked = true;
+                failover.confirmAddress();
+            }
             update(nowNanos);
         }
     }
 
-    private byte[] respond(byte[] request) {
-        if (!Arrays.equals(request, LaneControl.request(main.path().remoteAddress(), own()))) {
+    private byte[] respond(byte[] request, long nowNanos) {
+        if (limit().isPresent() || failover.machine().isBorrowing()) {
+            return LaneControl.refusal();
+        }
+        if (!Arrays.equals(request, LaneControl.request(failover.ofHeartbeats(), own()))) {
             return new byte[0];
         }
+        failover.confirmAddress();
         create();
         int[] longest = new int[count];
         for (int lane = 1; lane <= lanes.size(); lane++) {
             longest[lane] = lane(lane).takeLongestReceived();
+        }
+        if (factory.hasFailover() && Arrays.stream(longest).anyMatch(length -> length > 0)) {
+            neighbourLanesUntil = nowNanos + NEIGHBOUR_LANES_NANOS;
         }
         return LaneControl.report(longest);
     }
@@ -131,7 +177,8 @@ final class ConductedLanes implements LaneWatch.Actions {
     }
 
     long deadlineNanos() {
-        return Math.min(watch.deadlineNanos(), sample.atNanos());
+        long own = Math.min(watch.deadlineNanos(), sample.atNanos());
+        return Math.min(own, failover.machine().deadlineNanos());
     }
 
     /** Also called for the connection's other timers, at least once a second while it carries. */
@@ -147,6 +194,7 @@ final class ConductedLanes implements LaneWatch.Actions {
         }
         update(nowNanos);
         watch.onTimer(nowNanos);
+        failover.machine().onTimer(nowNanos);
         update(nowNanos);
     }
 
@@ -156,6 +204,15 @@ final class ConductedLanes implements LaneWatch.Actions {
             demand.sample(traffic(), nowNanos);
         }
         int classes = isAllowed ? demand.classes(nowNanos) : 0;
+        boolean isWanted = classes != 0;
+        LaneFailover mainFlow = failover.machine();
+        wasPathDown |= mainFlow.isActive();
+        Optional<LaneLimits.Cause> limit = limit();
+        if (limit.isPresent() || mainFlow.isActive()) {
+            classes = 0;
+        }
+        boolean hasLanes = (classes != 0 && hasWorked) || nowNanos < neighbourLanesUntil;
+        mainFlow.watch(hasLanes, nowNanos);
         watch.want(classes != 0, main.path().maxPayload(), nowNanos);
         if (classes != publishedClasses || watch.usable() != publishedLanes) {
             publishedClasses = classes;
@@ -165,8 +222,57 @@ final class ConductedLanes implements LaneWatch.Actions {
                 releaseSockets();
             }
         }
-        String inUse = classes == 0 ? "" : 1 + Integer.bitCount(publishedLanes) + "/" + count;
-        status = watch.isBehindNat() ? inUse + " (NAT)" : inUse;
+        String reason =
+                limit.map(cause -> " (reduced: " + cause.text() + ")").orElseGet(this::obstacle);
+        boolean isShown = isWanted || limit.isPresent();
+        status = isShown ? 1 + Integer.bitCount(publishedLanes) + "/" + count + reason : "";
+    }
+
+    private String obstacle() {
+        if (watch.isRefused() || failover.isNeighbourBorrowing()) {
+            return " (reduced: the peer suspects that a firewall limits states)";
+        }
+        if (watch.hasLostAll()) {
+            return " (reduced: other source ports fail; does a firewall filter or limit them?)";
+        }
+        return watch.isBehindNat() ? " (NAT)" : "";
+    }
+
+    private Optional<LaneLimits.Cause> limit() {
+        return limits.of(main.localAddress(), main.path().remoteAddress());
+    }
+
+    void reduce(LaneLimits.Cause cause) {
+        if (limits.add(main.localAddress(), main.path().remoteAddress(), cause)) {
+            connection.warn("using one lane from now on: " + cause.text());
+        }
+    }
+
+    /** Stops the lanes, and hands their sockets over. */
+    List<LaneSocket> takeSockets() {
+        main.path().publishLaneKeys(null);
+        List<LaneSocket> sockets =
+                lanes.stream().map(one -> one.lane().socket()).filter(Objects::nonNull).toList();
+        lanes.forEach(one -> one.lane().publishSocket(null));
+        return sockets;
+    }
+
+    /** An older neighbour would not read there, and replies only make its states last longer. */
+    int[] neighbourPorts() {
+        return lanes.stream()
+                .filter(_ -> factory.hasFailover())
+                .mapToInt(one -> one.lane().remotePort())
+                .filter(port -> port != 0)
+                .toArray();
+    }
+
+    /** On all lanes but the first. */
+    long datagramsReceived() {
+        long sum = 0;
+        for (SleeveConnection lane : lanes) {
+            sum += lane.datagramsReceived();
+        }
+        return sum;
     }
 
     private LaneDemand.Traffic traffic() {
@@ -197,7 +303,7 @@ final class ConductedLanes implements LaneWatch.Actions {
     }
 
     private void releaseSockets() {
-        lanes.forEach(connection -> replaceSocket(connection.lane(), null));
+        lanes.forEach(one -> replaceSocket(one.lane(), null));
     }
 
     private void replaceSocket(Lane lane, LaneSocket next) {
@@ -209,6 +315,7 @@ final class ConductedLanes implements LaneWatch.Actions {
     }
 
     void close() {
+        failover.machine().reset();
         main.path().publishLaneKeys(null);
         releaseSockets();
         lanes.forEach(engine::remove);
@@ -234,17 +341,17 @@ final class ConductedLanes implements LaneWatch.Actions {
         return probed;
     }
 
-    private boolean sendProbe(SleeveConnection connection) {
-        Lane lane = connection.lane();
+    private boolean sendProbe(SleeveConnection further) {
+        Lane lane = further.lane();
         if (lane.socket() == null) {
             lane.publishSocket(engine.laneSockets().take());
         }
         if (lane.socket() == null) {
             return false;
         }
-        EngineQueue queue = engine.queueOf(connection.key());
+        EngineQueue queue = engine.queueOf(further.key());
         boolean isOffered =
-                queue.specials().offer(connection.id(), SleeveLayout.DF, main.fullFrameLength(), 0);
+                queue.specials().offer(further.id(), SleeveLayout.DF, main.fullFrameLength(), 0);
         queue.egressDoorbell().ring(state);
         return isOffered;
     }
@@ -258,16 +365,33 @@ final class ConductedLanes implements LaneWatch.Actions {
         return longest;
     }
 
-    /** The new socket is taken first, so that it is another one. */
+    /**
+     * The new socket is taken first, so that it is another one. While other lanes work it is not
+     * from the pool, whose ports may be those that have just failed.
+     */
     @Override
     public void failed(int failed) {
         for (int left = failed; left != 0; left &= left - 1) {
-            replaceSocket(lane(Integer.numberOfTrailingZeros(left)), engine.laneSockets().take());
+            LaneSockets pool = engine.laneSockets();
+            LaneSocket next = watch.usable() == 0 ? pool.take() : pool.takeUnused();
+            replaceSocket(lane(Integer.numberOfTrailingZeros(left)), next);
         }
     }
 
     @Override
+    public void reportsStalled() {
+        if (hasWorked && !wasPathDown) {
+            reduce(LaneLimits.Cause.CONTROL);
+        }
+    }
+
+    @Override
+    public void newPortsRefused() {
+        reduce(LaneLimits.Cause.REFUSED_PORTS);
+    }
+
+    @Override
     public long trafficSent() {
-        return trafficSent.getAsLong();
+        return connection.trafficSent();
     }
 }

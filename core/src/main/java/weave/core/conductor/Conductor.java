@@ -172,9 +172,14 @@ public final class Conductor implements Agent {
                     connection.heartbeat(
                             EventRing.connectionUid(buffer, index),
                             EventRing.address(buffer, index),
+                            EventRing.localPort(buffer, index),
                             System.nanoTime());
             case EventRing.FRAGMENTATION_TEST -> connection.fragmentationTestArrived();
-            case EventRing.PROBE -> connection.probeArrived(value);
+            case EventRing.PROBE ->
+                    connection.probeArrived(
+                            value,
+                            EventRing.address(buffer, index),
+                            EventRing.localPort(buffer, index));
             case EventRing.KEYS_SPENT -> connection.keysSpent();
             case EventRing.LONG_SENT -> connection.longDatagramSent();
             case EventRing.TUNNEL_ENDED -> connection.tunnelEnded();

@@ -15,11 +15,13 @@ import weave.core.sleeve.LaneNames;
  * connection ids, and only for a connection that needs them.
  *
  * @param count of lanes, lane 0 included
+ * @param hasFailover whether the neighbour receives at its lanes' ports if the main flow fails
  * @param ciphers gives those of the lanes from 1, once; none if frames are unencrypted
  */
 record LaneFactory(
         SleeveConnection main,
         int count,
+        boolean hasFailover,
         Supplier<List<FrameCipher>> ciphers,
         Engine engine,
         ConnectionIds ids,

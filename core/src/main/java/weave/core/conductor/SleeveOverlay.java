@@ -45,11 +45,13 @@ public final class SleeveOverlay implements Overlay {
     private static final String ECHO = "echo";
     private static final String ECN = "ecn";
     private static final String COUNTS = "datagram-counts";
+    private static final String FAILOVER = "lane-failover";
 
     /** The feature that has the most lanes that a peer allows. */
     private static final String LANES = "WeavedLanes";
 
     private final CallState state = new CallState();
+    private final LaneLimits laneLimits = new LaneLimits();
     private final PeerName self;
     private final int timeScale;
     private final boolean offloads;
@@ -111,7 +113,7 @@ public final class SleeveOverlay implements Overlay {
     @Override
     public Map<String, String> features() {
         Map<String, String> features = new HashMap<>(ciphers.features());
-        features.put(EXTENSIONS, String.join(" ", ECHO, ECN, COUNTS));
+        features.put(EXTENSIONS, String.join(" ", ECHO, ECN, COUNTS, FAILOVER));
         if (lanes > 1) {
             features.put(LANES, Integer.toString(lanes));
         }
@@ -148,10 +150,19 @@ public final class SleeveOverlay implements Overlay {
                 conducted.measureLoss();
             }
             int count = laneCount(request);
+            boolean hasFailover = request.offers(EXTENSIONS, FAILOVER);
             laneCiphers(request, count)
                     .map(own ->
-                            new LaneFactory(sleeve, count, own, engine, ids, messenger, commands))
-                    .ifPresent(conducted::useLanes);
+                            new LaneFactory(
+                                    sleeve,
+                                    count,
+                                    hasFailover,
+                                    own,
+                                    engine,
+                                    ids,
+                                    messenger,
+                                    commands))
+                    .ifPresent(factory -> conducted.useLanes(factory, laneLimits));
         }
         return new SleeveOverlayConnection(commands, conducted, cipher);
     }

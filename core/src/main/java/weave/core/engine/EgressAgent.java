@@ -252,6 +252,7 @@ public final class EgressAgent implements Agent {
         transmitter.special(
                 SpecialRing.connectionId(ring, index),
                 SpecialRing.path(ring, index),
+                type == SpecialRing.FROM_MAIN_PORT,
                 SpecialRing.frameLength(ring, index),
                 SpecialRing.connectionUid(ring, index));
     }

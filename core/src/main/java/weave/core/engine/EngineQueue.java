@@ -21,8 +21,11 @@ import weave.core.udp.DatagramSender;
 import weave.core.udp.DatagramSource;
 import weave.core.udp.DatagramTarget;
 import weave.core.udp.Endpoint;
+import weave.core.udp.LaneSocket;
+import weave.core.udp.UdpAddress;
 import weave.core.udp.Uplink;
 import weave.linux.call.CallState;
+import weave.linux.call.Polling;
 
 /**
  * A pair of agents with a queue of the local port, outer sockets, memory and connections of their
@@ -54,6 +57,7 @@ public final class EngineQueue implements AutoCloseable {
     /** {@code null} where datagrams are opened one by one. */
     private final ExpectedBoxes boxes;
 
+    private final DatagramReceiver mainReceiver;
     private final List<DatagramSource> sources;
     private final TcpTunnelWriter tunnelWriter;
     private final TcpTunnels tunnels;
@@ -109,6 +113,7 @@ public final class EngineQueue implements AutoCloseable {
                         Limits.SEND_DATAGRAMS_MAX,
                         tuning.hugePages());
         sender = uplink == null ? kernel : uplink.target(kernel);
+        mainReceiver = receiver(tuning, ingressState, endpoint.mainFd());
         sources = sources(tuning, ingressState);
         boolean isHelped = helpers.count() > 0;
         // An uplink reads datagrams when they are submitted, for their checksums.
@@ -170,7 +175,7 @@ public final class EngineQueue implements AutoCloseable {
         if (uplink != null) {
             all.add(uplink.source());
         }
-        all.add(receiver(tuning, state, endpoint.mainFd()));
+        all.add(mainReceiver);
         if (vxlan instanceof VxlanSocket && hasVxlanFd()) {
             all.add(receiver(tuning, state, vxlan.fd()));
         }
@@ -216,6 +221,22 @@ public final class EngineQueue implements AutoCloseable {
             fds[count] = vxlan.fd();
         }
         return fds;
+    }
+
+    /**
+     * Has ingress read a lane's socket, for datagrams from one address. Called by the conductor.
+     * Ingress sleeps on a fixed set of descriptors, so the socket joins the tunnels' epoll.
+     */
+    public void startReceiving(CallState caller, LaneSocket socket, UdpAddress from) {
+        mainReceiver.borrowed().add(socket, from);
+        Polling.epoll_ctl(
+                caller, tunnels.fd(), Polling.EPOLL_CTL_ADD, socket.fd(), Polling.EPOLLIN);
+    }
+
+    /** Undoes {@link #startReceiving}. */
+    public void stopReceiving(CallState caller, LaneSocket socket) {
+        Polling.epoll_ctl(caller, tunnels.fd(), Polling.EPOLL_CTL_DEL, socket.fd(), 0);
+        mainReceiver.borrowed().remove(socket);
     }
 
     /**

@@ -108,6 +108,17 @@ public final class EventRing {
         return offer(type, connectionId, value, connectionUid, 0, address);
     }
 
+    /** Reports a special frame of sleeve. The port at which it arrived takes the peer's place. */
+    boolean offerSpecial(
+            int type,
+            int connectionId,
+            int length,
+            long connectionUid,
+            SourceAddress source,
+            int localPort) {
+        return offer(type, connectionId, length, connectionUid, localPort, source);
+    }
+
     private boolean offer(
             int type,
             int connectionId,
@@ -158,6 +169,11 @@ public final class EventRing {
 
     public static long peer(DirectBuffer buffer, int index) {
         return buffer.getLong(index + PEER_OFFSET);
+    }
+
+    /** The port at which a special frame of sleeve arrived. */
+    public static int localPort(DirectBuffer buffer, int index) {
+        return (int) peer(buffer, index);
     }
 
     /** When an event was reported, by {@link System#nanoTime}. */

@@ -80,6 +80,7 @@ public final class IngressAgent implements Agent, RecordHandler {
     // The datagram at hand.
     private SleeveConnection connection;
     private final SourceAddress source = new SourceAddress();
+    private int localPort;
     private int outerClass;
     private boolean isLaneProbe;
 
@@ -196,7 +197,8 @@ public final class IngressAgent implements Agent, RecordHandler {
     private void accept(int index) {
         receiver.source(index, source);
         outerClass = receiver.trafficClass(index);
-        boolean isVxlan = receiver.destinationPort(index) == vxlanPort;
+        localPort = receiver.destinationPort(index);
+        boolean isVxlan = localPort == vxlanPort;
         int segmentLength = receiver.segmentLength(index);
         int offset = receiver.offset(index);
         int end = offset + receiver.length(index);
@@ -274,7 +276,7 @@ public final class IngressAgent implements Agent, RecordHandler {
         if (connection.lane() != null
                 && source.port() != connection.path().remoteAddress().port()
                 && connection.acceptsFramesFrom(source)) {
-            connection.lane().received(length);
+            connection.lane().received(length, source.port());
         }
     }
 
@@ -337,7 +339,7 @@ public final class IngressAgent implements Agent, RecordHandler {
     }
 
     private boolean event(int type, int length, long connectionUid) {
-        if (!events.offer(type, connection.id(), length, connectionUid, source)) {
+        if (!events.offerSpecial(type, connection.id(), length, connectionUid, source, localPort)) {
             return false;
         }
         conductor.ring(state);

@@ -12,6 +12,7 @@ public final class Lane {
     private final AtomicInteger longestSent = new AtomicInteger();
     private final AtomicInteger longestReceived = new AtomicInteger();
     private final AtomicReference<LaneSocket> socket = new AtomicReference<>();
+    private final AtomicInteger remotePort = new AtomicInteger();
 
     Lane() {}
 
@@ -26,18 +27,22 @@ public final class Lane {
 
     /** Notes a datagram with container frames. */
     void sent(int length) {
-        note(longestSent, length);
+        if (length > longestSent.getOpaque()) {
+            longestSent.setOpaque(length);
+        }
     }
 
     /** Notes a datagram, which may be a probe. */
-    void received(int length) {
-        note(longestReceived, length);
+    void received(int length, int sourcePort) {
+        if (length > longestReceived.getOpaque()) {
+            longestReceived.setOpaque(length);
+            remotePort.setOpaque(sourcePort);
+        }
     }
 
-    private static void note(AtomicInteger longest, int length) {
-        if (length > longest.getOpaque()) {
-            longest.setOpaque(length);
-        }
+    /** The source port of a recent datagram from the neighbour; 0 if none has arrived. */
+    public int remotePort() {
+        return remotePort.getOpaque();
     }
 
     /** The longest datagram with container frames since the last call, in bytes. */

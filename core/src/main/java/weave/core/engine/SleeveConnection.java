@@ -2,6 +2,7 @@ package weave.core.engine;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import weave.core.frame.FlowHash;
@@ -48,6 +49,9 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     /** {@code null} for lane 0. */
     private final Lane lane;
 
+    /** The socket of another lane by which lane 0 sends; {@code null} if it uses the main port. */
+    private final AtomicReference<LaneSocket> borrowedSocket = new AtomicReference<>();
+
     /** Bytes of long frames, for each class of {@link FlowHash}. Written by egress. */
     private final AtomicLongArray bulkSent = new AtomicLongArray(FlowHash.CLASSES);
 
@@ -63,6 +67,9 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
      * Whether the datagram at hand is a lane's probe, which is not counted. Used by egress only.
      */
     private boolean isProbing;
+
+    /** Whether the datagram at hand must leave from the main port. Used by egress only. */
+    private boolean needsMainPort;
 
     /** Whether a long datagram has left since egress last looked. Used by egress only. */
     private boolean longSent;
@@ -192,6 +199,11 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     /** {@code null} for lane 0. */
     public Lane lane() {
         return lane;
+    }
+
+    /** Has lane 0 send by another lane's socket, or from the main port for {@code null}. */
+    public void publishBorrowedSocket(LaneSocket socket) {
+        borrowedSocket.setRelease(socket);
     }
 
     public SleevePath path() {
@@ -324,15 +336,17 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     }
 
     /** Sends a special frame, always over UDP, whose path it tests. It is no traffic. */
-    void sendSpecial(int sendPath, int length, long connectionUid) {
+    void sendSpecial(int sendPath, boolean fromMainPort, int length, long connectionUid) {
         TcpTunnel carrying = tunnel;
-        if (carrying != null || lane != null) {
+        if (carrying != null || lane != null || fromMainPort) {
             encoder.flush();
         }
         tunnel = null;
         isProbing = lane != null;
+        needsMainPort = fromMainPort;
         encoder().appendSpecial(sendPath, self, remotePeer, length, connectionUid);
         isProbing = false;
+        needsMainPort = false;
         tunnel = carrying;
         longSent = false;
         var _ = count();
@@ -349,7 +363,7 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
 
     /** {@code null} if the datagrams leave from the main port. */
     LaneSocket laneSocket() {
-        return lane == null ? null : lane.socket();
+        return lane == null ? borrowedSocket.getAcquire() : lane.socket();
     }
 
     /**
@@ -439,7 +453,7 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
         int length = headLength + tailLength;
         // A lane's socket always sets DF, so what must be fragmented leaves from the main port.
         boolean needsFragments = sendPath == SleeveLayout.NON_DF && length > maxPayload;
-        LaneSocket socket = needsFragments ? null : laneSocket();
+        LaneSocket socket = needsFragments || needsMainPort ? null : laneSocket();
         if (!isProbing) {
             noteSent(length, socket);
         }
@@ -461,7 +475,7 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
         uncountedDatagrams++;
         uncountedBytes += length;
         longSent |= length > maxPayload >> 1;
-        if (socket != null) {
+        if (lane != null && socket != null) {
             lane.sent(length);
         }
     }

@@ -23,6 +23,7 @@ public final class SpecialRing {
     static final int SPECIAL = 1;
     static final int NEW_KEY = 2;
     static final int FAST_HEARTBEAT = 3;
+    static final int FROM_MAIN_PORT = 4;
 
     private static final int PATH_OFFSET = 4;
     private static final int FRAME_LENGTH_OFFSET = 8;
@@ -44,6 +45,12 @@ public final class SpecialRing {
      */
     public boolean offer(int connectionId, int path, int frameLength, long connectionUid) {
         return offer(SPECIAL, connectionId, path, frameLength, connectionUid);
+    }
+
+    /** The same from the main port, although the connection sends by a borrowed socket. */
+    public boolean offerFromMainPort(
+            int connectionId, int path, int frameLength, long connectionUid) {
+        return offer(FROM_MAIN_PORT, connectionId, path, frameLength, connectionUid);
     }
 
     /** Asks for a heartbeat of the fast datapath. */

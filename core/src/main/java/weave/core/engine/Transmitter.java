@@ -291,14 +291,14 @@ final class Transmitter {
     }
 
     /** Sends a special frame at once and alone. Its connection may be gone by now. */
-    void special(int connectionId, int path, int length, long connectionUid) {
+    void special(int connectionId, int path, boolean fromMainPort, int length, long connectionUid) {
         SleeveConnection connection = table.byId(connectionId);
         if (connection == null || connection.path().remoteAddress().isNone()) {
             return;
         }
         makeRoom();
         connection.selectClass(dscp, 0);
-        connection.sendSpecial(path, length, connectionUid);
+        connection.sendSpecial(path, fromMainPort, length, connectionUid);
     }
 
     /** Sends a heartbeat of the fast datapath, whose connection may be gone by now. */
@@ -366,14 +366,14 @@ final class Transmitter {
 
     /** Whether the neighbour's backlog has room; if not, the frames are counted as dropped. */
     private boolean admit(SleeveConnection connection, int length, int frames) {
-        LaneSocket lane = connection.laneSocket();
-        if (lane != null) {
-            return counted(lane.admit(state, batch, length), frames);
-        }
         TcpTunnel tunnel = connection.tunnel();
-        return tunnel == null
+        if (tunnel != null) {
+            return counted(tunnels.admit(tunnel), frames);
+        }
+        LaneSocket lane = connection.laneSocket();
+        return lane == null
                 ? admit(connection.path().remoteAddress(), length, frames)
-                : counted(tunnels.admit(tunnel), frames);
+                : counted(lane.admit(state, batch, length), frames);
     }
 
     private boolean admit(UdpAddress address, int length, int frames) {

@@ -42,7 +42,11 @@ public final class DatagramReceiver implements DatagramSource {
     private final int fd;
     private final int port;
     private final LoneFrames lone = new LoneFrames();
+    private final BorrowedSockets borrowed = new BorrowedSockets();
+    private final SourceAddress sender = new SourceAddress();
     private int received;
+    private int batchPort;
+    private int turn;
 
     /** Makes a receiver whose memory lies in small pages. */
     public DatagramReceiver(CallState state, int fd, int slots, int slotLength) {
@@ -62,6 +66,7 @@ public final class DatagramReceiver implements DatagramSource {
         this.slots = slots;
         this.slotLength = slotLength;
         port = portOf(state, fd);
+        batchPort = port;
         memory = new FrameMemory(slots, slotLength, hugePages);
         messages = arena.allocate(Mmsghdr.SIZE * slots, Long.BYTES);
         addresses = arena.allocate(Sockaddrs.SIZE * slots, Long.BYTES);
@@ -99,16 +104,55 @@ public final class DatagramReceiver implements DatagramSource {
         return memory;
     }
 
+    public BorrowedSockets borrowed() {
+        return borrowed;
+    }
+
     @Override
     public int receive() {
+        BorrowedSockets.Entry[] others = borrowed.entries();
+        if (others.length == 0) {
+            read(fd, port);
+        } else {
+            readInTurn(others);
+        }
+        lone.note(received);
+        return received;
+    }
+
+    private void read(int socket, int itsPort) {
         resetLengths();
         int batch = lone.isExpected() ? 1 : slots;
         int result =
                 Datagrams.recvmmsg(
-                        state, fd, messages.address(), batch, SocketConstants.MSG_DONTWAIT, 0);
+                        state, socket, messages.address(), batch, SocketConstants.MSG_DONTWAIT, 0);
         received = Math.max(result, 0);
-        lone.note(received);
-        return received;
+        batchPort = itsPort;
+    }
+
+    /** Reads the next socket that has datagrams, so that none starves the others. */
+    private void readInTurn(BorrowedSockets.Entry[] others) {
+        for (int left = others.length; left >= 0; left--) {
+            turn = (turn + 1) % (others.length + 1);
+            if (turn == others.length) {
+                read(fd, port);
+            } else {
+                read(others[turn].fd(), others[turn].port());
+                emptyUnlessFrom(others[turn].sender());
+            }
+            if (received > 0) {
+                return;
+            }
+        }
+    }
+
+    private void emptyUnlessFrom(UdpAddress accepted) {
+        for (int i = 0; i < received; i++) {
+            source(i, sender);
+            if (!sender.hasIpOf(accepted) || sender.port() != accepted.port()) {
+                Mmsghdr.msg_len(messages, i * Mmsghdr.SIZE, 0);
+            }
+        }
     }
 
     /**
@@ -182,7 +226,7 @@ public final class DatagramReceiver implements DatagramSource {
 
     @Override
     public int destinationPort(int index) {
-        return port;
+        return batchPort;
     }
 
     @Override

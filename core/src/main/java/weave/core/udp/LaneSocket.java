@@ -6,8 +6,9 @@ import weave.linux.call.Sockets;
 import weave.linux.socket.SocketConstants;
 
 /**
- * The socket that gives one lane its source port. It only sends, with DF, and to one neighbour, so
- * a {@link BacklogLimit} applies while it has a backlog. Used by the lane's egress only.
+ * The socket that gives one lane its source port. It sends with DF, and to one neighbour, so a
+ * {@link BacklogLimit} applies while it has a backlog. It is read only while it is one of the
+ * {@link BorrowedSockets}. Used by the lane's egress only.
  */
 public final class LaneSocket {
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -25,7 +26,12 @@ public final class LaneSocket {
         this.port = port;
     }
 
-    int fd() {
+    /** The previous user keeps this object, and with it the backlog's state. */
+    public LaneSocket forAnotherUser() {
+        return new LaneSocket(fd, port);
+    }
+
+    public int fd() {
         return fd;
     }
 

@@ -6,7 +6,9 @@ import java.util.Deque;
 import java.util.List;
 import weave.linux.LinuxException;
 import weave.linux.call.CallState;
+import weave.linux.call.Datagrams;
 import weave.linux.call.Files;
+import weave.linux.socket.SocketConstants;
 
 /**
  * The pool of {@link LaneSocket}s, which grows on demand. A returned socket stays open for the next
@@ -15,6 +17,9 @@ import weave.linux.call.Files;
 public final class LaneSockets implements AutoCloseable {
     /** All lanes of 32 neighbours, and some spare ones. */
     private static final int SOCKETS_MAX = 512;
+
+    /** More than the smallest receive buffer holds. */
+    private static final int STALE_DATAGRAMS_MAX = 64;
 
     private final CallState state = new CallState();
     private final Endpoint endpoint;
@@ -28,10 +33,16 @@ public final class LaneSockets implements AutoCloseable {
     /** The socket that has been free longest, or a new one; {@code null} if there is none. */
     public LaneSocket take() {
         LaneSocket used = free.pollFirst();
-        if (used != null) {
-            // The previous user keeps the old object, and with it the backlog's state.
-            return new LaneSocket(used.fd(), used.port());
-        }
+        return used == null ? open() : used.forAnotherUser();
+    }
+
+    /** Like {@link #take}, but prefers a port that no lane has had. */
+    public LaneSocket takeUnused() {
+        LaneSocket opened = open();
+        return opened == null ? take() : opened;
+    }
+
+    private LaneSocket open() {
         if (all.size() == SOCKETS_MAX) {
             return null;
         }
@@ -42,6 +53,20 @@ public final class LaneSockets implements AutoCloseable {
             // No descriptor or port is free. The lane stays unused, and is tried again.
             return null;
         }
+    }
+
+    /**
+     * Gives a socket the receive buffer and options of the main one, or takes the buffer back. What
+     * it has queued until now is discarded.
+     */
+    public void setReceiving(LaneSocket socket, boolean receives) {
+        for (int i = 0; i < STALE_DATAGRAMS_MAX; i++) {
+            if (Datagrams.recvfrom(state, socket.fd(), 0, 0, SocketConstants.MSG_DONTWAIT, 0, 0)
+                    < 0) {
+                break;
+            }
+        }
+        endpoint.options().setReceiving(state, socket.fd(), receives);
     }
 
     public void give(LaneSocket socket) {

@@ -62,6 +62,20 @@ public final class SocketOptions {
                 "SO_RCVBUF");
     }
 
+    /**
+     * Switches a socket of {@link #applyToSender} to receiving, or back. For any thread. It also
+     * receives if the kernel refuses an option.
+     */
+    void setReceiving(CallState caller, int fd, boolean receives) {
+        int length = receives ? tuning.socketBufferLength() : 0;
+        if (Sockets.setsockoptInt(caller, fd, LEVEL, SocketConstants.SO_RCVBUFFORCE, length) < 0) {
+            Sockets.setsockoptInt(caller, fd, LEVEL, SocketConstants.SO_RCVBUF, length);
+        }
+        family.set(caller, fd, SocketConstants.IP_RECVTOS, Ipv6Constants.IPV6_RECVTCLASS, 1);
+        int joins = receives && tuning.offloads() ? 1 : 0;
+        Sockets.setsockoptInt(caller, fd, SocketConstants.IPPROTO_UDP, UdpConstants.UDP_GRO, joins);
+    }
+
     /** Sets all options but those that join and cut datagrams. */
     void applyUnjoined(int fd) {
         required(

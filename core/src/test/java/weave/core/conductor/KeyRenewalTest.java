@@ -133,7 +133,7 @@ class KeyRenewalTest {
 
     /** A heartbeat has come, timers have run, egress has done what it was asked to. */
     private void pass(ConductedConnection connection, long now) throws Exception {
-        connection.heartbeat(UID, UdpAddress.ofIpv4(LOOPBACK, port), now);
+        connection.heartbeat(UID, UdpAddress.ofIpv4(LOOPBACK, port), port, now);
         if (connection.deadlineNanos() <= now) {
             connection.onTimer(now);
         }

@@ -23,7 +23,10 @@ import weave.core.frame.FlowHash;
 import weave.core.sleeve.LaneNames;
 import weave.core.sleeve.SleeveLayout;
 import weave.core.sleeve.SpecialFrame;
+import weave.core.udp.LaneSocket;
 import weave.core.udp.PeerQueues;
+import weave.core.udp.UdpAddress;
+import weave.linux.call.CallState;
 import weave.testkit.Allocation;
 import weave.testkit.Await;
 import weave.testkit.Seed;
@@ -162,6 +165,46 @@ class LanesTest {
 
         assertEquals(0, Allocation.bytes(5_000, this::work));
         assertTrue(a.read(DataplaneCounter.DATAGRAMS_SENT_ON_LANES) > Seed.rounds(5_000));
+    }
+
+    @Test
+    void shouldNotAllocateWhenBothDirectionsUseABorrowedSocket() {
+        borrowSocket(b.address());
+        a.port.put(udp(40_000, 53, 0, 1400));
+        arriving(b, 1);
+        a.repeat(udp(40_000, 53, 0, 1400));
+        b.repeat(TestFrames.frame(MAC_A, MAC_B, 1400));
+
+        assertEquals(0, Allocation.bytes(5_000, this::work));
+        assertTrue(toB.getFirst().datagramsReceived() > Seed.rounds(5_000));
+        assertTrue(toA.getFirst().datagramsReceived() > Seed.rounds(5_000));
+    }
+
+    @Test
+    void shouldDropADatagramWhenItReachesABorrowedSocketFromAnotherAddress() {
+        borrowSocket(a.address());
+
+        b.port.put(TestFrames.frame(MAC_A, MAC_B, 60));
+
+        Await.until(
+                "it is dropped",
+                Duration.ofSeconds(60),
+                () -> {
+                    work();
+                    return a.read(DataplaneCounter.RECEIVE_TOO_SHORT) == 1;
+                });
+        assertEquals(List.of(), a.take());
+    }
+
+    /** Moves lane 0 of {@link #a} to a lane's port, and has {@link #b} follow. */
+    private void borrowSocket(UdpAddress accepted) {
+        LaneSocket socket = a.engine.laneSockets().take();
+        a.engine.laneSockets().setReceiving(socket, true);
+        a.engine.queueOf(b.name).startReceiving(new CallState(), socket, accepted);
+        toB.getFirst().path().publishLaneKeys(null);
+        toB.getFirst().publishBorrowedSocket(socket);
+        toA.getFirst().path().publishLaneKeys(null);
+        toA.getFirst().path().publishRemoteAddress(a.address().withPort(socket.port()));
     }
 
     private void work() {

@@ -18,7 +18,7 @@ public record Connection(
                     "\\S+ +\\[?(\\S+?)]?:[0-9]+ +established +((?:un)?encrypted +)?(\\w+) +"
                             + "([0-9a-f:]{17})\\(.*?\\)( .*)?");
     private static final Pattern LANES = Pattern.compile(" lanes=([0-9]{1,2})/");
-    private static final Pattern REASON = Pattern.compile(" \\((?!NAT\\))(.*)\\)$");
+    private static final Pattern REASON = Pattern.compile(" \\((?!NAT\\)|reduced: )(.*)\\)$");
 
     static Optional<Connection> find(String page, String peerName) {
         return page.lines()

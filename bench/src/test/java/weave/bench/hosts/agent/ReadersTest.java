@@ -41,6 +41,9 @@ class ReadersTest {
                         "<- 192.0.2.2:1 established unencrypted sleeve %s(two) lanes=1/16 (NAT)"
                                 .formatted(PEER),
                         PEER));
+        String reduced =
+                "<- 192.0.2.2:1 established sleeve " + PEER + "(two) lanes=1/16 (reduced: a limit)";
+        assertEquals("", Connection.find(reduced, PEER).orElseThrow().reason());
     }
 
     @Test

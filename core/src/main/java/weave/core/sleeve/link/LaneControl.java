@@ -12,7 +12,8 @@ import weave.core.udp.UdpAddress;
  *   7  report   | for each lane from 1: its longest datagram since the last report (2) | ...
  * </pre>
  *
- * An empty report says that the addresses are not those that the receiver sees: there is NAT.
+ * An empty report says that the addresses are not those that the receiver sees: there is NAT. A
+ * report of one byte refuses lanes, to save a firewall's states; older peers take it for NAT.
  */
 public final class LaneControl {
     public static final int REQUEST = 6;
@@ -39,6 +40,14 @@ public final class LaneControl {
             bytes.putShort((short) longest[lane]);
         }
         return bytes.array();
+    }
+
+    public static byte[] refusal() {
+        return new byte[1];
+    }
+
+    static boolean isRefusal(byte[] report) {
+        return report.length == 1;
     }
 
     /** The lengths by lane; empty unless the report covers exactly so many lanes. */

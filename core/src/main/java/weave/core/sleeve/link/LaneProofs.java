@@ -17,6 +17,12 @@ public final class LaneProofs {
     /** A lane that fails after this long in use is retried as if it had never failed. */
     static final long STABLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** If half of the ECMP paths are broken, so many new ports fail in a row once in 4,096. */
+    private static final int REFUSALS_MAX = 12;
+
+    /** Lanes that fail so soon after their proof have passed little more than that probe. */
+    private static final long BRIEF_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final int count;
     private final int[] misses;
     private final long[] retryAt;
@@ -24,6 +30,19 @@ public final class LaneProofs {
     private final long[] provedAt;
     private int usable;
     private int payload;
+
+    /** The lanes that have failed, and got new ports, while others worked. */
+    private int replaced;
+
+    /** How many of those ports have failed since a lane was last proved. */
+    private int refusals;
+
+    /** Whether an unproved lane has failed while others worked, since a lane was last proved. */
+    private boolean wasOneRefused;
+
+    private long lastProofNanos;
+    private boolean areNewPortsRefused;
+    private boolean hasLostAll;
 
     /**
      * @param count of lanes, lane 0 included
@@ -41,6 +60,19 @@ public final class LaneProofs {
         return usable;
     }
 
+    /**
+     * Whether a firewall has no state left for new ports. Then either the lanes that have one go on
+     * working, or, with netfilter's connlimit, they fail as soon as the first port is refused.
+     */
+    public boolean areNewPortsRefused() {
+        return areNewPortsRefused;
+    }
+
+    /** Whether no lane is usable, and that is because they have failed. */
+    public boolean hasLostAll() {
+        return hasLostAll;
+    }
+
     /** Takes the path's largest UDP payload. Lanes must prove a larger one anew. */
     public void pathCarries(int maxPayload) {
         if (maxPayload > payload) {
@@ -52,6 +84,10 @@ public final class LaneProofs {
     /** Withdraws all proofs, without counting that as a failure. */
     public void forget() {
         usable = 0;
+        replaced = 0;
+        refusals = 0;
+        wasOneRefused = false;
+        hasLostAll = false;
         Arrays.fill(misses, 0);
     }
 
@@ -84,6 +120,7 @@ public final class LaneProofs {
      */
     public int report(int probed, int[] sent, int[] arrived, long nowNanos) {
         int failed = 0;
+        int before = usable;
         for (int lane = 1; lane < count; lane++) {
             int bit = 1 << lane;
             if ((probed & bit) == 0 || retryAt[lane] > nowNanos) {
@@ -102,7 +139,30 @@ public final class LaneProofs {
                 failed |= bit;
             }
         }
+        noteFailures(failed, before, nowNanos);
         return failed;
+    }
+
+    private void noteFailures(int failed, int usableBefore, long nowNanos) {
+        if (usable == 0) {
+            areNewPortsRefused = wasOneRefused && nowNanos - lastProofNanos < BRIEF_NANOS;
+            hasLostAll |= failed != 0;
+            wasOneRefused = false;
+            refusals = 0;
+            replaced = 0;
+            return;
+        }
+        if ((usable & ~usableBefore) != 0) {
+            lastProofNanos = nowNanos;
+            wasOneRefused = false;
+            refusals = 0;
+        } else {
+            wasOneRefused |= (failed & ~usableBefore) != 0;
+            refusals += Integer.bitCount(failed & replaced);
+        }
+        replaced = (replaced | failed) & ~usable;
+        areNewPortsRefused = refusals >= REFUSALS_MAX;
+        hasLostAll = false;
     }
 
     private void fail(int lane, boolean wasStable, long nowNanos) {

@@ -15,6 +15,15 @@ public final class LaneWatch {
     /** Without a report for this long, nothing is known about the lanes. */
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /**
+     * The timeout after a timely report, besides two round trips. It is short because the flows on
+     * a failed lane stall until it ends.
+     */
+    private static final long FIRST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Five seconds, in which TCP has retransmitted four times. */
+    private static final int TIMEOUTS_MAX = 3;
+
     static final long NAT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** What the watch needs from its connection. None of the methods calls back into it. */
@@ -30,6 +39,12 @@ public final class LaneWatch {
         /** The lanes are to get other source ports. */
         void failed(int lanes);
 
+        /** The control connection stalled while lanes were open, for several timeouts. */
+        void reportsStalled();
+
+        /** See {@link LaneProofs#areNewPortsRefused}. */
+        void newPortsRefused();
+
         /** A number that changes when datagrams with container frames are sent. */
         long trafficSent();
     }
@@ -41,6 +56,10 @@ public final class LaneWatch {
     private boolean isWanted;
     private boolean isAccepted;
     private boolean isBehindNat;
+    private boolean isRefused;
+    private int timeouts;
+    private long requestedNanos;
+    private long timeoutNanos = TIMEOUT_NANOS;
 
     /** Requests without a report. Only the report for the latest counts. */
     private int pending;
@@ -68,6 +87,16 @@ public final class LaneWatch {
         return isBehindNat;
     }
 
+    /** See {@link LaneProofs#hasLostAll}. */
+    public boolean hasLostAll() {
+        return proofs.hasLostAll();
+    }
+
+    /** Whether the neighbour has refused lanes. */
+    public boolean isRefused() {
+        return isRefused;
+    }
+
     /** Starts or ends the rounds, and resumes them after a pause if there is traffic. */
     public void want(boolean wanted, int maxPayload, long nowNanos) {
         proofs.pathCarries(maxPayload);
@@ -86,6 +115,7 @@ public final class LaneWatch {
         timer.clear();
         isAccepted = false;
         isBehindNat = false;
+        isRefused = false;
         probed = 0;
         asked = 0;
         sent = null;
@@ -93,19 +123,27 @@ public final class LaneWatch {
 
     /** Takes a report; one that was not requested is ignored. */
     public void report(byte[] payload, long nowNanos) {
+        timeouts = 0;
         if (pending == 0 || --pending > 0 || sent == null) {
             return;
         }
+        long roundTrip = nowNanos - requestedNanos;
+        timeoutNanos = Math.min(FIRST_TIMEOUT_NANOS + 2 * roundTrip, TIMEOUT_NANOS);
         Optional<int[]> arrived = LaneControl.parseReport(payload, count);
         if (arrived.isEmpty()) {
             restart();
-            isBehindNat = true;
+            isRefused = LaneControl.isRefusal(payload);
+            isBehindNat = !isRefused;
             timer.set(nowNanos + NAT_RETRY_NANOS);
             return;
         }
         actions.failed(proofs.report(asked, sent, arrived.get(), nowNanos));
+        if (proofs.areNewPortsRefused()) {
+            actions.newPortsRefused();
+        }
         sent = null;
         isBehindNat = false;
+        isRefused = false;
         boolean isUrgent = !isAccepted || isInDoubt(nowNanos);
         if (!isAccepted) {
             isAccepted = true;
@@ -128,7 +166,12 @@ public final class LaneWatch {
             return;
         }
         if (sent != null) {
+            boolean hadLanes = isAccepted || timeouts > 0;
             restart();
+            timeoutNanos = TIMEOUT_NANOS;
+            if (hadLanes && ++timeouts == TIMEOUTS_MAX) {
+                actions.reportsStalled();
+            }
         }
         long before = trafficSent;
         trafficSent = actions.trafficSent();
@@ -140,6 +183,7 @@ public final class LaneWatch {
         pending++;
         actions.request();
         probed = isAccepted ? actions.probe(proofs.toProbe(nowNanos)) : 0;
-        timer.set(nowNanos + TIMEOUT_NANOS);
+        requestedNanos = nowNanos;
+        timer.set(nowNanos + timeoutNanos);
     }
 }

@@ -1,11 +1,13 @@
 package weave.core.sleeve.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
 import weave.testkit.Seed;
 
@@ -32,6 +34,15 @@ class LaneWatchTest implements LaneWatch.Actions {
     private boolean losesProbes;
     private boolean responds = true;
     private boolean hasNat;
+    private boolean refuses;
+    private boolean hasStalled;
+    private boolean arePortsRefused;
+
+    /** The width of a lane's path from a new port; {@code null} if the port makes no difference. */
+    private IntSupplier newWidth;
+
+    /** Whether all lanes fail once a probe has been refused, as with connlimit. */
+    private boolean failsAllWhenFull;
 
     LaneWatchTest() {
         Arrays.fill(widths, PAYLOAD);
@@ -97,6 +108,91 @@ class LaneWatchTest implements LaneWatch.Actions {
     }
 
     @Test
+    void shouldWithdrawLanesAndThenReportTheStallWhenTimelyReportsStop() {
+        run(1000);
+        responds = false;
+        run(1600);
+        assertEquals(0, watch.usable());
+        run(3000);
+        assertFalse(hasStalled);
+        run(1000);
+
+        assertTrue(hasStalled);
+    }
+
+    @Test
+    void shouldReportNoStallWhenReportsAreOftenLate() {
+        for (int i = 0; i < 10; i++) {
+            responds = true;
+            run(1000);
+            responds = false;
+            run(4000);
+        }
+
+        assertFalse(hasStalled);
+    }
+
+    @Test
+    void shouldReportNoStallWhenItBeganBeforeAnyLaneWasOpened() {
+        responds = false;
+        run(20_000);
+
+        assertFalse(hasStalled);
+    }
+
+    @Test
+    void shouldSendNoProbeWhenTheNeighbourRefusesLanes() {
+        refuses = true;
+        run(100_000);
+
+        assertEquals(0, probes);
+        assertTrue(watch.isRefused());
+        assertFalse(watch.isBehindNat());
+    }
+
+    @Test
+    void shouldReportALimitWhenSomeLanesWorkAndNoNewPortDoes() {
+        run(1000);
+        Arrays.fill(widths, 3, LANES, 0);
+        run(4000);
+        assertFalse(arePortsRefused);
+        run(20_000);
+
+        assertTrue(arePortsRefused);
+    }
+
+    @Test
+    void shouldReportALimitWhenTheFirstRefusedPortBreaksAllLanes() {
+        Arrays.fill(widths, 3, LANES, 0);
+        failsAllWhenFull = true;
+        run(2000);
+
+        assertTrue(arePortsRefused);
+    }
+
+    @Test
+    void shouldReportNoLimitWhenEveryOtherNewPortWorks() {
+        int[] ports = {0};
+        newWidth = () -> ports[0]++ % 2 * PAYLOAD;
+        run(1000);
+        Arrays.fill(widths, 3, LANES, 0);
+        run(600_000);
+
+        assertEquals(ALL, watch.usable());
+        assertFalse(arePortsRefused);
+    }
+
+    @Test
+    void shouldReportNoLimitWhenAFilterBlocksAllLanes() {
+        run(1000);
+        Arrays.fill(widths, 0);
+        run(600_000);
+
+        assertTrue(watch.hasLostAll());
+        assertFalse(arePortsRefused);
+    }
+
+    @Test
     void shouldHaveNoTimerWhenThereIsNoTraffic() {
         run(1000);
         isBusy = false;
@@ -130,8 +226,9 @@ class LaneWatchTest implements LaneWatch.Actions {
                 sendTraffic();
             }
             for (; responds && requests > 0; requests--) {
-                watch.report(hasNat ? new byte[0] : LaneControl.report(arrived), nowNanos);
+                byte[] report = refuses ? LaneControl.refusal() : LaneControl.report(arrived);
                 Arrays.fill(arrived, 0);
+                watch.report(hasNat ? new byte[0] : report, nowNanos);
             }
             watch.want(true, payload, nowNanos);
             watch.onTimer(nowNanos);
@@ -168,6 +265,9 @@ class LaneWatchTest implements LaneWatch.Actions {
                 carry(lane, losesProbes ? 0 : payload);
             }
         }
+        if (failsAllWhenFull) {
+            Arrays.fill(widths, 0);
+        }
         return lanes;
     }
 
@@ -179,7 +279,23 @@ class LaneWatchTest implements LaneWatch.Actions {
     }
 
     @Override
-    public void failed(int lanes) {}
+    public void failed(int lanes) {
+        for (int lane = 1; lane < LANES && newWidth != null; lane++) {
+            if ((lanes & 1 << lane) != 0) {
+                widths[lane] = newWidth.getAsInt();
+            }
+        }
+    }
+
+    @Override
+    public void reportsStalled() {
+        hasStalled = true;
+    }
+
+    @Override
+    public void newPortsRefused() {
+        arePortsRefused = true;
+    }
 
     @Override
     public long trafficSent() {
