@@ -31,6 +31,8 @@ class LanesIT {
     private static final String PASSWORD = "--password=wfvAwt7sj-and-some-more";
     private static final String SECRET = "NEVERINCLEAR";
     private static final int STREAMS = 16;
+    private static final String MAIN_FLOW = "-p udp --sport 6783 --dport 6783";
+    private static final String CONTROL = "-p tcp";
 
     @RegisterExtension final Lab lab = Lab.sleeve();
 
@@ -183,6 +185,73 @@ class LanesIT {
             left.awaitReaches(right, Host.SOON);
             streams.awaitAll();
         }
+    }
+
+    @Test
+    void shouldKeepTrafficFlowingOnOneLaneWhenLanesTakeAllOfAFirewallsStates() throws Exception {
+        requireOneLane(4, List.of(PASSWORD), "the main flow failed", MAIN_FLOW, CONTROL);
+    }
+
+    @Soak
+    @Test
+    void shouldKeepTrafficFlowingOnOneLaneWhenOnlyTheMainFlowGetsNoState() throws Exception {
+        requireOneLane(8, List.of("--queues=2"), "the main flow failed", MAIN_FLOW);
+    }
+
+    @Soak
+    @Test
+    void shouldKeepTrafficFlowingOnOneLaneWhenOnlyTheControlConnectionGetsNoState()
+            throws Exception {
+        requireOneLane(8, List.of(), "the control connection stalled", CONTROL);
+    }
+
+    /** The second host is behind a firewall whose states do not expire during the test. */
+    private void requireOneLane(int limit, List<String> flags, String reason, String... starved)
+            throws Exception {
+        plug(Lab.Stack.IPV4);
+        shell(hub, "iptables -A FORWARD -m conntrack --ctstate ESTABLISHED -j ACCEPT");
+        shell(hub, "iptables -A FORWARD -s " + one.address() + " -j DROP");
+        shell(hub, "sysctl -qw net.netfilter.nf_conntrack_udp_timeout=3600");
+        start(flags, flags);
+        String reduced = "lanes=1/16 (reduced: " + reason;
+        try (BulkStreams streams = new BulkStreams(right, left, STREAMS)) {
+            awaitStatus(two, "lanes=16/16");
+
+            limitAndLoseStates(limit, List.of(starved));
+
+            awaitStatus(two, reduced);
+            streams.awaitAll();
+            for (Host host : List.of(one, two)) {
+                Await.until(
+                        "no finding blames UDP",
+                        Host.SOON,
+                        () -> !host.get("/report").contains("UdpBlocked"));
+            }
+
+            // The limit is gone, and so is the connection.
+            shell(hub, "iptables -F FORWARD");
+            one.terminate();
+            one.start(flags.toArray(String[]::new));
+            one.awaitConnectedTo(two);
+            double onLanes = two.metric(ON_LANES);
+            streams.awaitAll();
+            awaitStatus(two, reduced);
+            assertEquals(onLanes, two.metric(ON_LANES));
+        }
+        try (BulkStreams streams = new BulkStreams(left, right, STREAMS)) {
+            awaitStatus(one, "lanes=1/16 (reduced: the peer");
+            streams.awaitAll();
+        }
+    }
+
+    /** Decides the race for the states: the starved flows lose it, and the others win. */
+    private void limitAndLoseStates(int limit, List<String> starved) {
+        for (String flow : List.of(MAIN_FLOW, CONTROL)) {
+            String verdict = starved.contains(flow) ? " -j DROP" : " -j ACCEPT";
+            shell(hub, "iptables -A FORWARD " + flow + verdict);
+        }
+        String overLimit = "-m connlimit --connlimit-above " + limit;
+        shell(hub, "iptables -A FORWARD " + overLimit + " -j DROP && conntrack -F");
     }
 
     @Soak
