@@ -45,6 +45,8 @@ abstract class ContainerPeersCases {
     /** A UDP port that is not refused. */
     private static final int OTHER_PORT = OVERLAY_PORT + 2;
 
+    private static final int LANE_PORT = 40_000;
+
     /** The length of the tests' datagrams, by which they are counted. */
     private static final int PAYLOAD_LENGTH = 777;
 
@@ -147,9 +149,13 @@ abstract class ContainerPeersCases {
     }
 
     private static void send(NetworkNamespace from, String address, int port) {
+        send(from, 0, address, port);
+    }
+
+    private static void send(NetworkNamespace from, int sourcePort, String address, int port) {
         try {
             from.call(() -> {
-                try (DatagramSocket socket = new DatagramSocket()) {
+                try (DatagramSocket socket = new DatagramSocket(sourcePort)) {
                     InetAddress to = InetAddress.getByName(address);
                     socket.send(
                             new DatagramPacket(new byte[PAYLOAD_LENGTH], PAYLOAD_LENGTH, to, port));
@@ -162,14 +168,13 @@ abstract class ContainerPeersCases {
     }
 
     /** Datagrams are counted in the receiver's last table, directly before its sockets. */
-    private static void assertRefused(NetworkNamespace from, Host to, String address)
-            throws Exception {
+    private void assertRefused(NetworkNamespace from, Host to, String address) throws Exception {
         boolean isIpv6 = address.contains(":");
         String table = (isIpv6 ? "ip6tables" : "iptables") + " -t filter ";
         String ours = " -m length --length " + (PAYLOAD_LENGTH + (isIpv6 ? 48 : 28));
         String tunnels = OVERLAY_PORT + ":" + (OVERLAY_PORT + 1);
         List<String> rules =
-                Stream.of(tunnels, Integer.toString(OTHER_PORT))
+                Stream.of(tunnels, Integer.toString(LANE_PORT), Integer.toString(OTHER_PORT))
                         .map(ports -> " INPUT -p udp --dport " + ports + ours)
                         .toList();
         rules.forEach(rule -> run(to, table + "-I" + rule));
@@ -178,11 +183,16 @@ abstract class ContainerPeersCases {
                     "another port of " + address + " is reachable",
                     Host.SOON,
                     () -> {
+                        // The daemon inside has that port.
+                        if (!from.equals(inside.namespace())) {
+                            send(from, OVERLAY_PORT, address, LANE_PORT);
+                        }
                         List.of(OVERLAY_PORT, OVERLAY_PORT + 1, OTHER_PORT)
                                 .forEach(port -> send(from, address, port));
                         return !counted(to, table, Integer.toString(OTHER_PORT)).equals("0");
                     });
             assertEquals("0", counted(to, table, tunnels), "datagrams to " + address);
+            assertEquals("0", counted(to, table, Integer.toString(LANE_PORT)), "to a lane's port");
         } finally {
             rules.forEach(rule -> run(to, table + "-D" + rule));
         }

@@ -18,7 +18,11 @@ import weave.core.fastdp.VxlanLayout;
  *   mangle  INPUT, FORWARD   to WEAVE-PEERS, or to WEAVE-PEERS-bridge for any bridge but "weave"
  *           WEAVE-PEERS      out by a container bridge: return
  *                            in by a container bridge, to a mesh port: drop
+ *                            in by a container bridge, UDP from the mesh's port: drop
  * </pre>
+ *
+ * <p>During a failover sleeve also receives at its lanes' ports, but only from a neighbour's mesh
+ * port. Masquerading would give a container's datagram that source.
  *
  * <p>The mangle table sees the port after DNAT, and no ACCEPT that Docker or kube-proxy puts at the
  * top of the filter table overrides it. The rules are stateless: conntrack would take a datagram
@@ -57,6 +61,7 @@ record ContainerPeerRules(String bridge, Collection<String> containerBridges, in
         for (String name : containerBridges) {
             rules.add("-i " + name + " -p tcp -m tcp --dport " + port + " -j DROP");
             rules.add("-i " + name + " -p udp -m udp --dport " + udpPorts + " -j DROP");
+            rules.add("-i " + name + " -p udp -m udp --sport " + port + " -j DROP");
         }
         Map<String, List<String>> first = new LinkedHashMap<>();
         first.put("INPUT", List.of(jump()));
@@ -74,6 +79,7 @@ record ContainerPeerRules(String bridge, Collection<String> containerBridges, in
             String from = "iifname " + NftTable.quote(name);
             rules.add(from + " tcp dport " + port + " drop");
             rules.add(from + " udp dport " + udpPorts("-") + " drop");
+            rules.add(from + " udp sport " + port + " drop");
         }
         return new NftTable(NftTable.Kind.PEERS, bridge)
                 .chain("input", "filter hook input priority -150", rules)
