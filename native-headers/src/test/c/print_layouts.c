@@ -87,6 +87,7 @@
 #define BPF_TCX_EGRESS 47
 #define BPF_LINK_TYPE_TCX 11
 #define BPF_F_BEFORE (1U << 3)
+#define BPF_F_AFTER (1U << 4)
 #endif
 
 /* Of Linux 6.6, 6.8 and 6.14. */
@@ -524,6 +525,7 @@ static void print_linux_bpf(void)
     CONSTANT(BPF_MAP_TYPE_XSKMAP);
     CONSTANT(BPF_F_REPLACE);
     CONSTANT(BPF_F_BEFORE);
+    CONSTANT(BPF_F_AFTER);
     CONSTANT(BPF_F_NO_PREALLOC);
     CONSTANT(BPF_F_ANY_ALIGNMENT);
     CONSTANT(BPF_F_XDP_HAS_FRAGS);
@@ -1145,6 +1147,7 @@ static void print_linux_rtnetlink(void)
     CONSTANT(TCA_KIND);
     CONSTANT(TCA_STATS);
     CONSTANT(TCA_OPTIONS);
+    CONSTANT(TCA_CHAIN);
     CONSTANT(RTA_DST);
     CONSTANT(RTA_SRC);
     CONSTANT(RTA_OIF);

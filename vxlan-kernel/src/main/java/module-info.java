@@ -6,6 +6,9 @@ module weave.vxlankernel {
     requires transitive weave.nativeheaders;
     requires transitive weave.core;
 
+    exports weave.kernel.attach to
+            weave.tools,
+            weave.bench;
     exports weave.kernel.generic;
     exports weave.kernel.link;
     exports weave.kernel.netfilter;

@@ -36,6 +36,7 @@ final class AttachAttr {
     private static final long ATTACH_TYPE = Layouts.offset(LAYOUT, "attach_type");
     private static final long ATTACH_FLAGS = Layouts.offset(LAYOUT, "attach_flags");
     private static final long REPLACE_BPF_FD = Layouts.offset(LAYOUT, "replace_bpf_fd");
+    private static final long RELATIVE_FD = Layouts.offset(LAYOUT, "relative_fd");
 
     private AttachAttr() {}
 
@@ -58,5 +59,9 @@ final class AttachAttr {
 
     static void replace_bpf_fd(MemorySegment memory, long base, int value) {
         memory.set(JAVA_INT, base + REPLACE_BPF_FD, value);
+    }
+
+    static void relative_fd(MemorySegment memory, long base, int value) {
+        memory.set(JAVA_INT, base + RELATIVE_FD, value);
     }
 }

@@ -64,6 +64,9 @@ public final class BpfConstants {
     /** Flag of an attachment: the program sees packets before another one, or before all. */
     public static final int BPF_F_BEFORE = 8;
 
+    /** Attaches a program behind the one that {@code relative_fd} names. */
+    public static final int BPF_F_AFTER = 16;
+
     public static final int BPF_PROG_TYPE_SOCKET_FILTER = 1;
     public static final int BPF_PROG_TYPE_SCHED_CLS = 3;
     public static final int BPF_PROG_TYPE_XDP = 6;

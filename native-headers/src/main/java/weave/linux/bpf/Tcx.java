@@ -1,6 +1,7 @@
 package weave.linux.bpf;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static weave.linux.bpf.BpfConstants.BPF_F_AFTER;
 import static weave.linux.bpf.BpfConstants.BPF_F_BEFORE;
 import static weave.linux.bpf.BpfConstants.BPF_F_REPLACE;
 import static weave.linux.bpf.BpfConstants.BPF_PROG_ATTACH;
@@ -67,26 +68,36 @@ public final class Tcx {
      */
     public static void put(
             BpfProgram program, int interfaceIndex, boolean isIngress, boolean isFirst) {
-        String verb = "attach";
         Optional<BpfProgram> present =
                 find(program.description().name(), interfaceIndex, isIngress);
         if (present.isEmpty()) {
             int flags = isFirst ? BPF_F_BEFORE : 0;
-            change(verb, BPF_PROG_ATTACH, program, interfaceIndex, isIngress, flags, null);
+            change("attach", BPF_PROG_ATTACH, program, interfaceIndex, isIngress, flags, null);
             return;
         }
         try (BpfProgram old = present.get()) {
             if (old.description().id() != program.description().id()) {
-                change(
-                        verb,
-                        BPF_PROG_ATTACH,
-                        program,
-                        interfaceIndex,
-                        isIngress,
-                        BPF_F_REPLACE,
-                        old);
+                replace(old, program, interfaceIndex, isIngress);
             }
         }
+    }
+
+    /**
+     * Attaches a program right behind another.
+     *
+     * @param after empty for the first place
+     */
+    public static void insert(
+            BpfProgram program, int interfaceIndex, boolean isIngress, Optional<BpfProgram> after) {
+        int flags = after.isPresent() ? BPF_F_AFTER : BPF_F_BEFORE;
+        BpfProgram other = after.orElse(null);
+        change("attach", BPF_PROG_ATTACH, program, interfaceIndex, isIngress, flags, other);
+    }
+
+    /** Attaches a program in the place of another, without missing a packet. */
+    public static void replace(
+            BpfProgram old, BpfProgram program, int interfaceIndex, boolean isIngress) {
+        change("attach", BPF_PROG_ATTACH, program, interfaceIndex, isIngress, BPF_F_REPLACE, old);
     }
 
     /** The program of that name, whoever has attached it; the caller closes it. */
@@ -129,15 +140,17 @@ public final class Tcx {
             int interfaceIndex,
             boolean isIngress,
             int flags,
-            BpfProgram before) {
+            BpfProgram other) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment attributes = arena.allocate(AttachAttr.LAYOUT);
             AttachAttr.target_fd(attributes, 0, interfaceIndex);
             AttachAttr.attach_bpf_fd(attributes, 0, program.fd());
             AttachAttr.attach_type(attributes, 0, type(isIngress));
             AttachAttr.attach_flags(attributes, 0, flags);
-            if (before != null) {
-                AttachAttr.replace_bpf_fd(attributes, 0, before.fd());
+            if (flags == BPF_F_REPLACE) {
+                AttachAttr.replace_bpf_fd(attributes, 0, other.fd());
+            } else if (flags == BPF_F_AFTER) {
+                AttachAttr.relative_fd(attributes, 0, other.fd());
             }
             LinuxException.check(
                     verb + " " + program + " at TCX of interface " + interfaceIndex,

@@ -73,6 +73,7 @@ public final class RtnetlinkConstants {
     public static final int TCA_KIND = 1;
     public static final int TCA_STATS = 3;
     public static final int TCA_OPTIONS = 2;
+    public static final int TCA_CHAIN = 11;
 
     public static final int IFA_ADDRESS = 1;
     public static final int IFA_LOCAL = 2;

@@ -9,6 +9,7 @@ import static weave.linux.netlink.RtnetlinkConstants.RTM_GETQDISC;
 import static weave.linux.netlink.RtnetlinkConstants.RTM_GETTFILTER;
 import static weave.linux.netlink.RtnetlinkConstants.RTM_NEWQDISC;
 import static weave.linux.netlink.RtnetlinkConstants.RTM_NEWTFILTER;
+import static weave.linux.netlink.RtnetlinkConstants.TCA_CHAIN;
 import static weave.linux.netlink.RtnetlinkConstants.TCA_KIND;
 import static weave.linux.netlink.RtnetlinkConstants.TCA_OPTIONS;
 import static weave.linux.netlink.TcConstants.TCA_BPF_FD;
@@ -166,9 +167,16 @@ public final class TrafficControl implements AutoCloseable {
      * shares with others are among them.
      */
     public List<Filter> filters(Link link, Hook hook) {
-        return socket
-                .dump("list filters of " + link.name(), listFilters(link.index(), hook))
-                .stream()
+        return filters(link, listFilters(link.index(), hook));
+    }
+
+    /** The same of chain 0, where every packet starts; it meets other chains only by a jump. */
+    public List<Filter> firstChain(Link link, Hook hook) {
+        return filters(link, listFilters(link.index(), hook).putInt(TCA_CHAIN, 0));
+    }
+
+    private List<Filter> filters(Link link, RequestWriter request) {
+        return socket.dump("list filters of " + link.name(), request).stream()
                 .map(Filter::of)
                 .filter(filter -> isAt(link, filter) && filter.handle() != 0)
                 .toList();
