@@ -9,6 +9,7 @@ import weave.bench.lab.BenchException;
 import weave.bench.lab.Namespace;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.udp.UdpAddress;
+import weave.kernel.attach.ProgramKeeper;
 import weave.kernel.vxlan.VxlanConfig;
 import weave.kernel.vxlan.VxlanDatapath;
 
@@ -51,7 +52,7 @@ final class DatapathMacs implements MacProgramming {
                     return own;
                 });
         onThread(() -> {
-            datapath = VxlanDatapath.open(CONFIG);
+            datapath = VxlanDatapath.open(CONFIG, new ProgramKeeper());
             datapath.start(thread);
             datapath.routes(
                     new ForwardingSnapshot.Builder(1, SELF)

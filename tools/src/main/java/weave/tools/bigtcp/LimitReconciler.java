@@ -187,8 +187,7 @@ final class LimitReconciler implements AutoCloseable {
         boolean isComplete =
                 !touchesContainers
                         || inside.applyToContainers(
-                                ports.stream().filter(port -> port.peerNamespaceId() >= 0).toList(),
-                                sizes);
+                                ports.stream().filter(Link::leadsToNamespace).toList(), sizes);
         raised.recordInside(isComplete ? sizes : raised.containers(), hostSize);
         return isComplete;
     }

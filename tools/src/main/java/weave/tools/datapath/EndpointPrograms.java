@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import weave.core.policy.AddressPrefix;
+import weave.kernel.attach.ProgramKeeper;
 import weave.kernel.endpoint.ConnectionCounts;
 import weave.kernel.endpoint.FlowBatch;
 import weave.kernel.endpoint.Frontend;
@@ -22,6 +23,7 @@ import weave.kernel.link.Link;
 import weave.kernel.vxlan.BridgeBypass;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
+import weave.tools.datapath.BridgeGuard.Phase;
 import weave.tools.host.monitor.HostState;
 import weave.tools.support.Plural;
 
@@ -47,6 +49,8 @@ final class EndpointPrograms implements AutoCloseable {
     private static final Duration FLOWS_RETRY = Duration.ofSeconds(30);
 
     private final HostState host;
+    private final DatapathConfig config;
+    private final ProgramKeeper keeper;
     private final String bridge;
     private final NodeBypass bypass;
     private final Duration linger;
@@ -61,7 +65,6 @@ final class EndpointPrograms implements AutoCloseable {
     /** Whether the policies are in the enforcer's tables; {@code null} without policy. */
     private volatile BooleanSupplier isEnforcing;
 
-    private Supplier<Optional<Set<Integer>>> policyPorts = Optional::empty;
     private List<Frontend> frontends = List.of();
 
     private Map<AddressPrefix, Long> macs = Map.of();
@@ -83,8 +86,11 @@ final class EndpointPrograms implements AutoCloseable {
     /** When the programs may next be removed, by {@link System#nanoTime}; empty while needed. */
     private Optional<Long> removalNanos = Optional.of(System.nanoTime());
 
-    EndpointPrograms(HostState host, DatapathConfig config, NodeBypass bypass) {
+    EndpointPrograms(
+            HostState host, DatapathConfig config, NodeBypass bypass, ProgramKeeper keeper) {
         this.host = host;
+        this.config = config;
+        this.keeper = keeper;
         this.bridge = config.bridge();
         this.bypass = bypass;
         linger = LINGER.dividedBy(config.node().timeScale());
@@ -93,12 +99,12 @@ final class EndpointPrograms implements AutoCloseable {
     }
 
     synchronized PolicyEnforcer openWithPolicy(
-            BooleanSupplier hasPolicies, Supplier<Set<Integer>> ports) {
+            BooleanSupplier hasPolicies, Predicate<String> isExempt) {
         if (enforcer == null) {
             use(open(Stage.POLICY));
         }
         isEnforcing = hasPolicies;
-        policyPorts = () -> Optional.of(ports.get());
+        guard.verifyGuests(isExempt.negate());
         return enforcer;
     }
 
@@ -112,7 +118,8 @@ final class EndpointPrograms implements AutoCloseable {
         if (countsFlows) {
             try {
                 PolicyEnforcer counting =
-                        PolicyEnforcer.open(bridge, EnumSet.of(Stage.FLOWS, required), tableSize);
+                        PolicyEnforcer.open(
+                                bridge, EnumSet.of(Stage.FLOWS, required), tableSize, keeper);
                 flowObstacle = Optional.empty();
                 return counting;
             } catch (LinuxException refused) {
@@ -125,7 +132,7 @@ final class EndpointPrograms implements AutoCloseable {
                 flowObstacle = Optional.of(reason);
             }
         }
-        return PolicyEnforcer.open(bridge, Set.of(required), tableSize);
+        return PolicyEnforcer.open(bridge, Set.of(required), tableSize, keeper);
     }
 
     Optional<String> flowObstacle() {
@@ -157,7 +164,7 @@ final class EndpointPrograms implements AutoCloseable {
                             + " --connection-table-size; restart when there are fewer");
         }
         enforcer = opened;
-        guard = new BridgeGuard(opened, host);
+        guard = new BridgeGuard(opened, host, config);
         writtenAsTranslated = Optional.empty();
     }
 
@@ -216,7 +223,7 @@ final class EndpointPrograms implements AutoCloseable {
     synchronized void takeOverBridge() {
         if (enforcer != null) {
             enforcer.takeOverConnections();
-            guard.guardExits(host.snapshot().bridgeAndPorts(bridge), false);
+            guard.guardOthers(host.snapshot().bridgeAndPorts(bridge), Phase.TAKING_OVER);
         }
     }
 
@@ -233,31 +240,9 @@ final class EndpointPrograms implements AutoCloseable {
         return hasPolicy() ? reconcileWithPolicy(links) : reconcileWithoutPolicy(links);
     }
 
-    /** Restores the programs that another process has removed, once they are this daemon's. */
-    void repair() {
-        if (areInUse()) {
-            // Without the lock, so that checking many ports delays no attach request.
-            repair(BridgeGuard.incomplete(host.snapshot().bridgeAndPorts(bridge)));
-        }
-    }
-
-    private synchronized void repair(List<Link> links) {
-        if (enforcer == null || !isAccelerated) {
-            return;
-        }
-        List<String> repaired = guard.repair(links, policyPorts.get());
-        if (!repaired.isEmpty()) {
-            bypass.guardsChanged();
-            LOG.log(
-                    Level.WARNING,
-                    "restored the endpoint programs on " + String.join(", ", repaired));
-        }
-    }
-
     private Optional<Duration> reconcileWithPolicy(List<Link> links) {
-        // Until then the predecessor's programs enforce its policies, and ours have empty tables.
         boolean hasTakenOver = isEnforcing.getAsBoolean();
-        guard.guardExits(links, !hasTakenOver);
+        guard.guardOthers(links, hasTakenOver ? Phase.ENFORCING : Phase.WAITING);
         writeFrontends();
         if (!hasTakenOver) {
             return Optional.of(TAKEOVER_POLL);
@@ -279,7 +264,7 @@ final class EndpointPrograms implements AutoCloseable {
             }
             hasAdopted = true;
         }
-        hasSeenContainer |= links.stream().anyMatch(BridgeGuard::leadsToContainer);
+        hasSeenContainer |= links.stream().anyMatch(Link::leadsToNamespace);
         boolean isNeeded = isNeeded(links);
         if (isNeeded || countsFlows && hasSeenContainer) {
             removalNanos = Optional.empty();
@@ -291,7 +276,7 @@ final class EndpointPrograms implements AutoCloseable {
         }
         writeFrontends();
         enforcer.takeOverConnections();
-        guard.guardExits(links, false);
+        guard.guardOthers(links, Phase.TAKING_OVER);
         if (guard.guardContainers(links)) {
             bypass.guardsChanged();
         }
@@ -336,7 +321,7 @@ final class EndpointPrograms implements AutoCloseable {
                         && frontends.stream().anyMatch(Frontend::isTranslated);
         return translates
                 || state.mode().isPerConnection()
-                        && links.stream().anyMatch(BridgeGuard::leadsToContainer);
+                        && links.stream().anyMatch(Link::leadsToNamespace);
     }
 
     /** Translated connections would break without the programs, so they are waited for. */
@@ -352,9 +337,12 @@ final class EndpointPrograms implements AutoCloseable {
         }
         bypass.removeGuard();
         isAccelerated = false;
-        int count = PolicyEnforcer.removeAll(bridge);
-        bypass.guardsChanged();
+        // First, or the keeper would restore them. The next run adopts what a failure leaves.
         closeEnforcer();
+        hasAdopted = false;
+        int count = PolicyEnforcer.removeAll(bridge);
+        hasAdopted = true;
+        bypass.guardsChanged();
         LOG.log(
                 Level.INFO,
                 "removed the endpoint programs from " + Plural.count(count, "interface"));

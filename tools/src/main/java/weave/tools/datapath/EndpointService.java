@@ -6,11 +6,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
+import weave.kernel.attach.ProgramKeeper;
 import weave.kernel.endpoint.ConnectionCounts;
 import weave.kernel.endpoint.FlowBatch;
 import weave.kernel.endpoint.Frontend;
@@ -20,7 +21,6 @@ import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.vxlan.BridgeBypass;
 import weave.linux.LinuxException;
-import weave.linux.bpf.Bpf;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.host.SwitchPorts;
@@ -31,7 +31,8 @@ import weave.tools.support.task.Task;
 
 /**
  * The endpoint programs, as network policy, service translation, flows and the bypass share them.
- * It reconciles {@link EndpointPrograms} when links, rules or services change.
+ * It reconciles {@link EndpointPrograms} when links, rules or services change, and runs the {@link
+ * ProgramRepair}.
  */
 public final class EndpointService implements Service {
     private static final Logger LOG = System.getLogger("weaved");
@@ -40,13 +41,6 @@ public final class EndpointService implements Service {
     /** How long the control loop waits for the counters before it uses the last ones. */
     private static final Duration COUNTERS_TIMEOUT = Duration.ofMillis(20);
 
-    /** The kernel does not announce that a program was detached from TCX. */
-    private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(30);
-
-    /** Each new container changes several filters, and a check covers all ports. */
-    private static final Duration REPAIR_PAUSE = Duration.ofSeconds(1);
-
-    private static final int REPAIR_PAUSE_FACTOR = 20;
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
     private static final PathTraffic NO_TRAFFIC = new PathTraffic(0, 0, 0);
@@ -65,15 +59,17 @@ public final class EndpointService implements Service {
 
     private final Task counters = new Task("bypass counters", this::readCounters).quiet();
 
+    private final ProgramFaults faults;
     private final Task repair;
     private volatile PathTraffic traffic = NO_TRAFFIC;
 
     // Guarded by this.
     private boolean isClosed;
 
-    EndpointService(HostMonitor host, DatapathConfig config, NodeBypass bypass) {
+    EndpointService(
+            HostMonitor host, DatapathConfig config, NodeBypass bypass, ProgramKeeper keeper) {
         this.bypass = bypass;
-        programs = new EndpointPrograms(host, config, bypass);
+        programs = new EndpointPrograms(host, config, bypass, keeper);
         table =
                 new ConnectionTableMonitor(
                         config.node().timeScale(),
@@ -83,15 +79,9 @@ public final class EndpointService implements Service {
                                         .link(index)
                                         .map(Link::name)
                                         .orElse(Integer.toString(index)));
-        repair =
-                new Task("endpoint repair", programs::repair)
-                        .pause(REPAIR_PAUSE, REPAIR_PAUSE_FACTOR, REPAIR_INTERVAL)
-                        .failsWith("cannot restore the endpoint programs");
-        if (Bpf.hasTcx()) {
-            repair.every(REPAIR_INTERVAL.dividedBy(config.node().timeScale()));
-        } else {
-            host.onFiltersChange(repair::trigger);
-        }
+        faults = new ProgramFaults(programs::hasPolicy, System::nanoTime);
+        int timeScale = config.node().timeScale();
+        repair = new ProgramRepair(host, keeper, faults, timeScale, bypass::guardsChanged).task();
         host.onChange(reconciler::trigger);
         bypass.state().onChange(this::rulesChanged);
     }
@@ -101,12 +91,11 @@ public final class EndpointService implements Service {
      * containers' ports; this service closes it.
      *
      * @param hasPolicies whether the caller has written its first policies; must not block
-     * @param ports the ports that the caller has guarded, whose programs this service restores
+     * @param isExempt whether the guest at the port with this name may use any source
      * @throws LinuxException if the kernel refuses the programs
      */
-    public PolicyEnforcer openWithPolicy(
-            BooleanSupplier hasPolicies, Supplier<Set<Integer>> ports) {
-        PolicyEnforcer enforcer = programs.openWithPolicy(hasPolicies, ports);
+    public PolicyEnforcer openWithPolicy(BooleanSupplier hasPolicies, Predicate<String> isExempt) {
+        PolicyEnforcer enforcer = programs.openWithPolicy(hasPolicies, isExempt);
         bypass.keepRunning();
         return enforcer;
     }
@@ -282,7 +271,7 @@ public final class EndpointService implements Service {
 
     @Override
     public List<Finding> findings() {
-        return table.findings();
+        return Stream.concat(faults.findings().stream(), table.findings().stream()).toList();
     }
 
     /** The programs stay in the kernel. */

@@ -10,6 +10,7 @@ import java.util.Optional;
 import weave.core.fastdp.KernelDatapath;
 import weave.core.fastdp.VxlanLayout;
 import weave.core.peer.PeerName;
+import weave.kernel.attach.ProgramKeeper;
 import weave.kernel.endpoint.PathTraffic;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
@@ -62,12 +63,13 @@ public record NodeDatapath(
         DatapathSettings.Choice choice =
                 hasUplink ? DatapathSettings.Choice.XDP : config.datapath().choice();
         List<String> refusals = new ArrayList<>();
+        ProgramKeeper keeper = new ProgramKeeper();
         if (choice == DatapathSettings.Choice.VXLAN) {
             // Its ports would be in the way.
             removeOdp(config);
         }
         if (choice == DatapathSettings.Choice.AUTO || choice == DatapathSettings.Choice.VXLAN) {
-            Optional<NodeDatapath> vxlan = vxlan(host, config, self, tap, refusals);
+            Optional<NodeDatapath> vxlan = vxlan(host, config, self, tap, keeper, refusals);
             if (vxlan.isPresent()) {
                 removeOdp(config);
                 return chosen(vxlan.get());
@@ -85,7 +87,8 @@ public record NodeDatapath(
                                 odp,
                                 BridgeType.BRIDGED_FASTDP,
                                 bridgeEnd,
-                                WatchedBypass.none(config)));
+                                WatchedBypass.none(config),
+                                keeper));
             }
         }
         removeOdp(config);
@@ -106,7 +109,8 @@ public record NodeDatapath(
                 Optional.empty(),
                 BridgeType.BRIDGE,
                 tap,
-                WatchedBypass.ofUserSpace(host, config, tap));
+                WatchedBypass.ofUserSpace(host, config, tap, keeper),
+                keeper);
     }
 
     private static NodeDatapath bridged(
@@ -115,8 +119,9 @@ public record NodeDatapath(
             Optional<KernelDatapath> kernel,
             BridgeType type,
             String port,
-            NodeBypass bypass) {
-        return of(host, config, kernel, type, SwitchPorts.ofBridge(), port, bypass);
+            NodeBypass bypass,
+            ProgramKeeper keeper) {
+        return of(host, config, kernel, type, SwitchPorts.ofBridge(), port, bypass, keeper);
     }
 
     private static NodeDatapath of(
@@ -126,8 +131,9 @@ public record NodeDatapath(
             BridgeType type,
             SwitchPorts ports,
             String port,
-            NodeBypass bypass) {
-        EndpointService endpoints = new EndpointService(host, config, bypass);
+            NodeBypass bypass,
+            ProgramKeeper keeper) {
+        EndpointService endpoints = new EndpointService(host, config, bypass, keeper);
         return new NodeDatapath(kernel, type, endpoints.tracking(ports), port, bypass, endpoints);
     }
 
@@ -168,7 +174,8 @@ public record NodeDatapath(
                             BridgeType.FASTDP,
                             portsOf(odp),
                             tap,
-                            WatchedBypass.none(config)));
+                            WatchedBypass.none(config),
+                            new ProgramKeeper()));
         } catch (LinuxException refused) {
             throw new HostException("--no-bridged-fastdp: " + refused.getMessage(), refused);
         }
@@ -194,6 +201,7 @@ public record NodeDatapath(
             DatapathConfig config,
             PeerName self,
             String tap,
+            ProgramKeeper keeper,
             List<String> refusals) {
         if (!isPortAbove(config)) {
             refusals.add("no vxlan: there is no port above " + config.node().port());
@@ -210,7 +218,8 @@ public record NodeDatapath(
                                     config.node().port() + VxlanLayout.PORT_OFFSET,
                                     config.tuning().dscp(),
                                     config.datapath().directRouting(),
-                                    config.node().isEncrypted()));
+                                    config.node().isEncrypted()),
+                            keeper);
             return Optional.of(
                     bridged(
                             host,
@@ -218,7 +227,8 @@ public record NodeDatapath(
                             Optional.of(vxlan),
                             BridgeType.BRIDGE,
                             tap,
-                            WatchedBypass.ofVxlan(host, config, vxlan)));
+                            WatchedBypass.ofVxlan(host, config, vxlan),
+                            keeper));
         } catch (LinuxException refused) {
             refusals.add("no vxlan: " + refused.getMessage());
             return Optional.empty();

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import weave.kernel.attach.ProgramKeeper;
 import weave.kernel.vxlan.BridgeBypass;
 import weave.kernel.vxlan.SleeveBypass;
 import weave.kernel.vxlan.VxlanDatapath;
@@ -56,19 +57,24 @@ record WatchedBypass(
     /**
      * For a host on which user space carries all frames. A kernel that refuses only costs speed.
      */
-    static NodeBypass ofUserSpace(HostMonitor host, DatapathConfig config, String tap) {
+    static NodeBypass ofUserSpace(
+            HostMonitor host, DatapathConfig config, String tap, ProgramKeeper keeper) {
         if (!config.datapath().bypass()) {
             removeLeftovers(config);
             return off(NO_BYPASS);
         }
         return new OnDemandBypass(
-                state -> startSleeve(host, config, tap, state), config.node().timeScale());
+                state -> startSleeve(host, config, tap, keeper, state), config.node().timeScale());
     }
 
     private static WatchedBypass startSleeve(
-            HostMonitor host, DatapathConfig config, String tap, BypassState state) {
+            HostMonitor host,
+            DatapathConfig config,
+            String tap,
+            ProgramKeeper keeper,
+            BypassState state) {
         try {
-            SleeveBypass bypass = SleeveBypass.start(config.bridge(), tap);
+            SleeveBypass bypass = SleeveBypass.start(config.bridge(), tap, keeper);
             try {
                 FilterWatches watches = FilterWatches.ofBridge(host, config, bypass, state);
                 return new WatchedBypass(Optional.of(bypass), Optional.of(watches), "", state);

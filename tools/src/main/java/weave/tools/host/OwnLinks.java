@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import weave.kernel.link.Link;
-import weave.kernel.vxlan.VxlanDatapath;
+import weave.kernel.vxlan.VxlanNames;
 
 /**
  * The links that a daemon has on its host: the bridge, the host's ends of containers' interfaces,
@@ -43,7 +43,7 @@ public final class OwnLinks {
         OdpNames pair = OdpNames.of(bridge);
         names.addAll(List.of(bridge, pair.bridgeEnd(), pair.datapathEnd()));
         names.addAll(List.of(WeaveBridge.tapName(bridge), WeaveBridge.upcallTapName(bridge)));
-        names.addAll(VxlanDatapath.deviceNames(fastPort));
+        names.addAll(VxlanNames.devices(fastPort));
     }
 
     /** Those among these that are down. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import weave.core.policy.Direction;
 import weave.core.policy.Judgement;
@@ -47,7 +48,7 @@ public final class DropWatch implements AutoCloseable {
     private final Map<CounterKey, Long> lastCounts = new HashMap<>();
     private final Map<Blocked, Long> byPort = new ConcurrentHashMap<>();
     private final Map<String, Long> byPolicy = new ConcurrentHashMap<>();
-    private final SpoofedDrops spoofed = new SpoofedDrops(System::nanoTime);
+    private final SpoofedDrops spoofed;
     private final Task task = new Task("policy drops", this::pollIfDue).every(INTERVAL);
     private int intervals;
 
@@ -71,7 +72,14 @@ public final class DropWatch implements AutoCloseable {
     /** The destination of dropped packets; port 0 also collects those beyond the series limit. */
     public record Blocked(String protocol, int port) {}
 
-    public DropWatch(Supplier<List<Drop>> drops, Supplier<PolicyState> state) {
+    /**
+     * @param portNames the name of the link with an index; empty if it is gone
+     */
+    public DropWatch(
+            Supplier<List<Drop>> drops,
+            Supplier<PolicyState> state,
+            IntFunction<Optional<String>> portNames) {
+        this.spoofed = new SpoofedDrops(System::nanoTime, portNames);
         this.drops = drops;
         this.state = state;
     }

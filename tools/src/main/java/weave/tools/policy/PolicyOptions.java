@@ -37,8 +37,8 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
             names = SourceRules.EXEMPT_FLAG,
             paramLabel = "<list>",
             description =
-                    "Routers that may send from any address, as [<namespace>/]<name>; * is a"
-                            + " wildcard.")
+                    "Routers that may send from any address, as [<namespace>/]<name> or"
+                            + " port:<interface>; * is a wildcard.")
     List<String> exempt = new ArrayList<>();
 
     @Option(

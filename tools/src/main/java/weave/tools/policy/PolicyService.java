@@ -75,9 +75,7 @@ public final class PolicyService implements Service, WorkloadListener {
         bridge = node.bridge();
         firstPoliciesTimeout = FIRST_POLICIES_TIMEOUT.dividedBy(node.timeScale());
         try {
-            enforcer =
-                    endpoints.openWithPolicy(
-                            this::hasAppliedPolicies, () -> state().enforced().subjects().keySet());
+            enforcer = endpoints.openWithPolicy(this::hasAppliedPolicies, rules::exemptsPort);
         } catch (LinuxException refused) {
             throw new HostException(
                     "--policy: this kernel cannot enforce policies: " + refused.getMessage(),
@@ -91,7 +89,11 @@ public final class PolicyService implements Service, WorkloadListener {
                         SourceOwners.table(rules, registry::snapshot));
         control.beforeTakeover(endpoints::takeOverBridge);
         this.endpoints = endpoints;
-        drops = new DropWatch(enforcer::drops, control::state);
+        drops =
+                new DropWatch(
+                        enforcer::drops,
+                        control::state,
+                        index -> registry.host().snapshot().link(index).map(Link::name));
         domains = new DomainWatch(enforcer::domainStatus, System::nanoTime);
         bypasses = new BypassWatch(registry.host(), bridge);
         control.afterApply((state, resolvers) -> {

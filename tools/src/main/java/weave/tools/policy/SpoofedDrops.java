@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import weave.core.policy.Remote;
 import weave.core.policy.Workload;
@@ -32,12 +33,14 @@ final class SpoofedDrops {
                     + SourceRules.EXEMPT_FLAG;
 
     private final LongSupplier nanoTime;
+    private final IntFunction<Optional<String>> portNames;
     private final Map<String, Latest> bySender = new TreeMap<>();
     private long total;
 
     private record Latest(String source, String remedy, long nanos) {}
 
-    SpoofedDrops(LongSupplier nanoTime) {
+    SpoofedDrops(LongSupplier nanoTime, IntFunction<Optional<String>> portNames) {
+        this.portNames = portNames;
         this.nanoTime = nanoTime;
     }
 
@@ -48,12 +51,15 @@ final class SpoofedDrops {
      */
     synchronized String add(int port, Optional<Workload> sender, Remote claimed, long packets) {
         boolean isGuest = port == Drop.GUEST;
-        String name = sender.map(Workload::fullName).orElse(isGuest ? GUEST : "port " + port);
+        Optional<String> link = sender.isPresent() ? Optional.empty() : portNames.apply(port);
+        String name =
+                sender.map(Workload::fullName)
+                        .orElse(isGuest ? GUEST : "port " + link.orElse(Integer.toString(port)));
+        String remedy = link.map(SpoofedDrops::portRemedy).orElse(isGuest ? GUEST_REMEDY : REMEDY);
         String source = source(sender, claimed);
         total += packets;
         expire();
-        bySender.put(
-                name, new Latest(source, isGuest ? GUEST_REMEDY : REMEDY, nanoTime.getAsLong()));
+        bySender.put(name, new Latest(source, remedy, nanoTime.getAsLong()));
         return "blocked %s from %s with %s, by %s; a router needs %s"
                 .formatted(
                         Plural.count(packets, "packet"),
@@ -61,6 +67,11 @@ final class SpoofedDrops {
                         source,
                         REASON,
                         (isGuest ? "weave attach and " : "") + SourceRules.EXEMPT_FLAG);
+    }
+
+    private static String portRemedy(String port) {
+        return "if it leads to a router or a LAN, add %s=%s%s; otherwise inspect the guest"
+                .formatted(SourceRules.EXEMPT_FLAG, SourceRules.PORT_PREFIX, port);
     }
 
     /** The kernel records only the IP address, also if another field was the reason. */

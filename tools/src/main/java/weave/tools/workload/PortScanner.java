@@ -36,7 +36,7 @@ final class PortScanner {
                         .collect(Collectors.toSet());
         List<Integer> unknown =
                 now.links().stream()
-                        .filter(link -> link.masterIndex() == master && link.peerNamespaceId() >= 0)
+                        .filter(link -> link.masterIndex() == master && link.leadsToNamespace())
                         .map(Link::index)
                         .filter(port -> !identified.contains(port))
                         .toList();

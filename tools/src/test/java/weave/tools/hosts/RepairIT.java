@@ -58,6 +58,14 @@ class RepairIT {
         damage(1);
     }
 
+    @Test
+    void shouldRestoreEachProgramWhenItIsDeletedReplacedOrPreceded() throws Exception {
+        try (ProgramRepairLab programs = new ProgramRepairLab(lab)) {
+            programs.damageEachProgram();
+            programs.damageAllAndStopTheDaemon();
+        }
+    }
+
     @Soak
     @Test
     void shouldRestoreTheHostWhenDamagesAreCombinedInManyWays() throws Exception {

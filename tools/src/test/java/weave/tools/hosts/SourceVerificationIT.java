@@ -29,7 +29,7 @@ import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 
-/** With policy on, a container cannot send from the addresses of others. */
+/** With policy on, a container or guest cannot send from the addresses of others. */
 @Privileged
 class SourceVerificationIT {
     private static final int PORT = 5000;
@@ -245,6 +245,42 @@ class SourceVerificationIT {
         one.kill();
         assertFalse(forgesIp(guest, VICTIM));
         assertTrue(arrives(guest, "ethwe", OWNERLESS));
+    }
+
+    @Test
+    void shouldDropKnownOwnersSourcesWhenAGuestsPortIsNotExempt() throws Exception {
+        one = lab.host("one");
+        start("--strict-sources");
+        one.weave("expose", "--without-masquerade", BRIDGE + "/12").orFail();
+        target = attach(one, new Box(lab, "target"), TARGET, TARGET_V6);
+        Box victim = attach(one, new Box(lab, "victim"), VICTIM, VICTIM_V6);
+        victim.awaitReaches(TARGET_V6);
+        victim.namespace().ip("addr del " + VICTIM_V6 + "/64 dev ethwe");
+        Box guest = GuestPortIT.guestAt(lab, one, "vnet0");
+        guest.namespace().ip("addr add " + OWNERLESS + "/12 dev ethwe");
+        guest.awaitReaches(TARGET);
+        awaitDropped(guest, BRIDGE);
+
+        for (String address : List.of(VICTIM, BRIDGE)) {
+            assertFalse(forgesIp(guest, address), address);
+            assertFalse(forgesArp(guest, OWNERLESS, address), address);
+        }
+        assertFalse(forgesNdp(guest));
+        assertTrue(forgesIp(guest, SECOND));
+        String remedy = "--source-exempt=port:vnet0";
+        Await.until(
+                () -> "the port is reported: " + one.weave("check"),
+                Host.SOON,
+                () -> one.weave("check").stdout().contains(remedy));
+
+        for (String flag :
+                List.of(remedy, "--source-exempt=default/vnet0", "--source-exempt=vn*")) {
+            one.terminate();
+            start(flag);
+            boolean isExempt = !flag.contains("/");
+            GuestPortIT.awaitGuestProgram(one, "vnet0", !isExempt);
+            assertEquals(isExempt, forgesIp(guest, VICTIM), flag);
+        }
     }
 
     /** These enter by the bridge device as a guest's frames do, and have sources with an owner. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import weave.core.policy.Direction;
 import weave.kernel.endpoint.Drop;
@@ -20,7 +21,7 @@ class DropWatchTest {
             Texts.state(
                     Texts.policies(CLOSED, ALSO_CLOSED),
                     Texts.workload("shop", "web", "10.32.0.1"));
-    private final DropWatch watch = new DropWatch(() -> drops, () -> state);
+    private final DropWatch watch = new DropWatch(() -> drops, () -> state, _ -> Optional.empty());
 
     private static Drop drop(int port, Direction way, int protocol, int destination, long packets) {
         return new Drop(
@@ -101,7 +102,8 @@ class DropWatchTest {
                             }
                             return List.of(drop(7, Direction.INGRESS, 6, 80, 1));
                         },
-                        () -> state);
+                        () -> state,
+                        _ -> Optional.empty());
         other.poll();
         refuses[0] = false;
         other.poll();

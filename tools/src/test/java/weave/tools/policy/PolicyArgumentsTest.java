@@ -35,6 +35,15 @@ class PolicyArgumentsTest {
         assertFalse(settings.ofCluster());
     }
 
+    @Test
+    void shouldExemptNoWorkloadWhenAnItemNamesAPort() {
+        SourceRules rules = read("--source-exempt=port:eth1.*,vnet0,infra/lan").sources();
+        assertTrue(rules.exemptsPort("eth1.7") && rules.exemptsPort("vnet0"));
+        assertFalse(rules.exemptsPort("eth10") || rules.exemptsPort("lan"));
+        assertFalse(rules.exempts(Texts.workload("default", "eth1.7", "10.32.0.1")));
+        assertTrue(rules.exempts(Texts.workload("default", "vnet0", "10.32.0.1")));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -44,6 +53,8 @@ class PolicyArgumentsTest {
                 "--expect-npc=perhaps",
                 "--strict-sources=perhaps",
                 "--source-exempt=a/b/c",
+                "--source-exempt=port:",
+                "--source-exempt=port:a/b",
                 "--source-exempt=app=router"
             })
     void shouldRejectInvalidFlags(String flag) {

@@ -14,9 +14,11 @@ import weave.tools.daemon.findings.Finding;
 class SpoofedDropsTest {
     private static final Workload WEB = Texts.workload("shop", "web", "10.32.0.1");
     private static final Workload OTHER = Texts.workload("shop", "other", "10.32.0.2");
+    private static final int TAP = 9;
 
     private long now;
-    private final SpoofedDrops drops = new SpoofedDrops(() -> now);
+    private final SpoofedDrops drops =
+            new SpoofedDrops(() -> now, port -> Optional.of("vnet0").filter(_ -> port == TAP));
 
     private String add(Workload owner, long packets) {
         Remote claimed = new Remote(owner.addresses().getFirst(), Optional.of(owner));
@@ -30,6 +32,13 @@ class SpoofedDropsTest {
                         + " by source verification; a router needs --source-exempt",
                 add(WEB, 3));
         assertTrue(add(OTHER, 1).contains("1 packet from shop/other with a foreign MAC"));
+    }
+
+    @Test
+    void shouldNameThePortWhenItsGuestIsUnknown() {
+        Remote claimed = new Remote(WEB.addresses().getFirst(), Optional.of(WEB));
+        assertTrue(drops.add(TAP, Optional.empty(), claimed, 1).contains(" from port vnet0 with "));
+        assertTrue(drops.findings().getFirst().remedy().contains("--source-exempt=port:vnet0;"));
     }
 
     @Test

@@ -212,7 +212,7 @@ class TierExplanationTest {
             host.tier("Admin", "a" + port, denyPort(port));
             drops.add(drop("10.32.0.2", port));
         }
-        DropWatch watch = new DropWatch(() -> drops, host::state);
+        DropWatch watch = new DropWatch(() -> drops, host::state, _ -> Optional.empty());
         watch.poll();
         assertEquals(50, watch.byPolicy().get("other policies"));
     }
@@ -231,7 +231,8 @@ class TierExplanationTest {
     }
 
     private Set<String> dropReasons(String to, int port) {
-        DropWatch watch = new DropWatch(() -> List.of(drop(to, port)), host::state);
+        DropWatch watch =
+                new DropWatch(() -> List.of(drop(to, port)), host::state, _ -> Optional.empty());
         watch.poll();
         return watch.byPolicy().keySet();
     }

@@ -4,10 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import weave.kernel.link.Link;
-import weave.linux.bpf.Bpf;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
-import weave.linux.bpf.Tcx;
 
 /**
  * Inspects the endpoint programs at links, whichever process attached them. Used by one thread, in
@@ -26,7 +24,7 @@ public final class AttachedPrograms implements AutoCloseable {
                     "wp_state",
                     "wp_subjects");
 
-    private final PortPrograms programs = new PortPrograms();
+    private final PortPrograms programs;
 
     /** The last program whose maps were read, and the result; most ports have the same. */
     private int inspectedId;
@@ -45,6 +43,14 @@ public final class AttachedPrograms implements AutoCloseable {
 
         /** Programs that also hold connections on the bridge by their addresses. */
         BY_ADDRESS
+    }
+
+    public AttachedPrograms() {
+        this(new PortPrograms());
+    }
+
+    AttachedPrograms(PortPrograms programs) {
+        this.programs = programs;
     }
 
     /** Which programs a port has. The one for frames to the container is attached last. */
@@ -66,21 +72,6 @@ public final class AttachedPrograms implements AutoCloseable {
         return programs.has(port, PortPrograms.FROM_CONTAINER);
     }
 
-    /** Whether a container's port has its programs for both directions. */
-    public boolean hasContainerPrograms(Link port) {
-        return isContainerPort(port) && programs.has(port, PortPrograms.TO_CONTAINER);
-    }
-
-    /** Whether a link has the program of {@link PolicyEnforcer#guardHost}. */
-    public boolean hasHostProgram(Link link) {
-        return programs.has(link, PortPrograms.FROM_HOST);
-    }
-
-    /** Whether the bridge has the program of {@link PolicyEnforcer#guardInput}. */
-    public boolean hasInputProgram(Link bridge) {
-        return programs.has(bridge, PortPrograms.TO_HOST);
-    }
-
     /**
      * Attaches the program that {@link PolicyEnforcer#guardHost} has left on the bridge device to
      * another link.
@@ -98,18 +89,6 @@ public final class AttachedPrograms implements AutoCloseable {
                 programs.attach(link, PortPrograms.FROM_HOST, found);
             }
             return isUsable;
-        }
-    }
-
-    /** Removes that program from a link that has become a container's port. */
-    public void removeHostProgram(Link port) {
-        // Without TCX the port's own egress filter has replaced it.
-        Optional<BpfProgram> program =
-                Bpf.hasTcx() ? programs.find(port, PortPrograms.FROM_HOST) : Optional.empty();
-        if (program.isPresent()) {
-            try (BpfProgram found = program.get()) {
-                Tcx.detach(found, port.index(), false);
-            }
         }
     }
 

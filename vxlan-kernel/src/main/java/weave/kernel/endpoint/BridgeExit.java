@@ -53,13 +53,13 @@ final class BridgeExit {
         return tagValue(maps.of(Table.CONNECTIONS));
     }
 
-    private static int tagValue(BpfMap table) {
+    static int tagValue(BpfMap table) {
         return TAG_BIT | (table.description().id() & (TAG_BIT - 1));
     }
 
     /** While the table is resized, a tag of the previous one cannot be evaluated. */
     static void dropPreviousTag(Pipeline pipeline, Location tag) {
-        if (pipeline.hasPolicy && pipeline.hook != ProgramHook.FROM_CONTAINER) {
+        if (pipeline.hasPolicy && !pipeline.hook.isAtSender()) {
             pipeline.maps
                     .previousTable()
                     .ifPresent(

@@ -68,6 +68,9 @@ final class EndpointProgram {
         if (hook.isAtBridge()) {
             program.leaveBridge();
             program.asm.jump(program.forward);
+        } else if (hook == ProgramHook.FROM_GUEST) {
+            SourceCheck.verify(program.pipeline);
+            program.asm.jump(program.forward);
         } else {
             program.processAtPort();
         }
@@ -77,9 +80,9 @@ final class EndpointProgram {
 
     private void begin(int clock) {
         asm.mov(R6, R1);
+        pipeline.readEtherType();
         pipeline.copy(tag, ProgramWriter.context(offsets.tag()));
         BridgeExit.dropPreviousTag(pipeline, tag);
-        pipeline.readEtherType();
         if (hook == ProgramHook.BRIDGE_EXIT) {
             // The tag stays: after the bridge device, the frame may reach a local container.
             Label tagged = new Label("from a local container");
@@ -97,7 +100,7 @@ final class EndpointProgram {
         pipeline.copy(pipeline.state, State.LAYOUT.at(R2));
         int ifindex = hook == ProgramHook.PAST_PORT ? PortHandover.PORT : SkBuff.IFINDEX_OFFSET;
         pipeline.copy(pipeline.wire.get(ConnectionKey.IFINDEX), ProgramWriter.context(ifindex));
-        if (hook == ProgramHook.FROM_CONTAINER) {
+        if (hook.isAtSender()) {
             pipeline.setContext(PortHandover.VERDICT, 0);
         }
         if (pipeline.isOutbound) {

@@ -4,8 +4,6 @@ import static weave.linux.bpf.BpfConstants.BPF_PROG_TYPE_SCHED_CLS;
 
 import java.util.EnumMap;
 import java.util.Map;
-import weave.kernel.link.Link;
-import weave.kernel.link.Links;
 import weave.linux.LinuxException;
 import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfProgram;
@@ -15,6 +13,7 @@ final class LoadedPrograms implements AutoCloseable {
     private static final Map<ProgramHook, String> NAMES =
             Map.of(
                     ProgramHook.FROM_CONTAINER, PortPrograms.FROM_CONTAINER,
+                    ProgramHook.FROM_GUEST, PortPrograms.FROM_GUEST,
                     ProgramHook.TO_CONTAINER, PortPrograms.TO_CONTAINER,
                     ProgramHook.PAST_PORT, PortPrograms.PAST_PORT,
                     ProgramHook.BRIDGE_EXIT, PortPrograms.FROM_HOST,
@@ -29,7 +28,7 @@ final class LoadedPrograms implements AutoCloseable {
         try {
             int clock = Clock.findHelper();
             for (ProgramHook hook : ProgramHook.values()) {
-                if (hook != ProgramHook.BRIDGE_INPUT || maps.has(Table.SUBJECTS)) {
+                if (!hook.needsPolicy() || maps.has(Table.SUBJECTS)) {
                     BpfCode code = EndpointProgram.assemble(maps, hook, clock, host, offsets);
                     programs.put(
                             hook, BpfProgram.load(NAMES.get(hook), BPF_PROG_TYPE_SCHED_CLS, code));
@@ -50,22 +49,7 @@ final class LoadedPrograms implements AutoCloseable {
      * the bridge yet.
      */
     void replace(LoadedPrograms outdated, PortPrograms attachments) {
-        try (Links links = new Links()) {
-            for (Link link : links.all()) {
-                try {
-                    outdated.programs.forEach((hook, program) -> {
-                        if (hook != ProgramHook.PAST_PORT
-                                && attachments.has(link, NAMES.get(hook), program)) {
-                            attachments.attach(link, NAMES.get(hook), of(hook));
-                        }
-                    });
-                } catch (LinuxException failure) {
-                    if (links.byIndex(link.index()).isPresent()) {
-                        throw failure;
-                    }
-                }
-            }
-        }
+        outdated.programs.forEach((hook, program) -> attachments.replace(program, of(hook)));
     }
 
     @Override

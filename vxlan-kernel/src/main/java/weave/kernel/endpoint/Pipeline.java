@@ -127,7 +127,9 @@ final class Pipeline extends ProgramWriter {
         this.hasDomains = maps.hasDomains();
         this.countsFlows = maps.has(Table.FLOW_COUNTS);
         this.etherType =
-                hook.isEgress() ? stack.allocate(Short.BYTES) : context(SkBuff.PROTOCOL_OFFSET);
+                hook.mayClaimProtocol()
+                        ? stack.allocate(Short.BYTES)
+                        : context(SkBuff.PROTOCOL_OFFSET);
     }
 
     /**
@@ -135,7 +137,7 @@ final class Pipeline extends ProgramWriter {
      * a macvlan guest. The receiver goes by the frame, and so must the program.
      */
     void readEtherType() {
-        if (hook.isEgress()) {
+        if (hook.mayClaimProtocol()) {
             asm.mov(R2, Ethernet.TYPE_OFFSET);
             loadBytes(etherType, drop);
         }

@@ -12,6 +12,7 @@ import weave.core.policy.AddressPrefix;
 import weave.core.policy.DomainTables;
 import weave.core.policy.PolicyTables;
 import weave.core.policy.PolicyTables.Sides;
+import weave.kernel.attach.ProgramKeeper;
 import weave.kernel.endpoint.PolicyLayouts.State;
 import weave.kernel.link.Link;
 import weave.kernel.link.LinkAddress;
@@ -36,6 +37,7 @@ public final class PolicyEnforcer implements AutoCloseable {
     private final EndpointMaps maps;
     private final HostIdentity host;
     private final PortPrograms attachments;
+    private final AttachedPrograms attached;
     private final SourceTable sources;
     private final ServiceTable services;
     private final MacTable macs;
@@ -56,7 +58,11 @@ public final class PolicyEnforcer implements AutoCloseable {
     }
 
     private PolicyEnforcer(
-            String bridge, EndpointMaps maps, HostIdentity host, ContextOffsets offsets) {
+            String bridge,
+            EndpointMaps maps,
+            HostIdentity host,
+            ContextOffsets offsets,
+            PortPrograms attachments) {
         this.bridge = bridge;
         this.maps = maps;
         this.host = host;
@@ -70,7 +76,8 @@ public final class PolicyEnforcer implements AutoCloseable {
         this.epoch = new Epoch(maps, 0, PolicyTables.NONE, List.of());
         publishNextGeneration();
         this.programs = new CurrentPrograms(maps, () -> new LoadedPrograms(maps, host, offsets));
-        this.attachments = new PortPrograms();
+        this.attachments = attachments;
+        this.attached = new AttachedPrograms(attachments);
     }
 
     /**
@@ -82,7 +89,7 @@ public final class PolicyEnforcer implements AutoCloseable {
      *     anything, and {@link #enforce} and {@link #sources} do not apply
      */
     public static PolicyEnforcer open(String bridge, Set<Stage> stages) {
-        return open(bridge, stages, TABLE_SIZE);
+        return open(bridge, stages, TABLE_SIZE, new ProgramKeeper());
     }
 
     /**
@@ -90,41 +97,54 @@ public final class PolicyEnforcer implements AutoCloseable {
      * is copied by {@link #takeOverConnections}, or kept if its connections would not fit.
      *
      * @param tableSize a power of two, at least 1,024
+     * @param keeper restores the programs, and the predecessor's until they are replaced
      */
-    public static PolicyEnforcer open(String bridge, Set<Stage> stages, int tableSize) {
-        return open(bridge, stages, tableSize, ContextOffsets.REAL);
+    public static PolicyEnforcer open(
+            String bridge, Set<Stage> stages, int tableSize, ProgramKeeper keeper) {
+        return open(bridge, stages, tableSize, keeper, ContextOffsets.REAL);
     }
 
     static PolicyEnforcer open(
-            String bridge, Set<Stage> stages, int tableSize, ContextOffsets offsets) {
+            String bridge,
+            Set<Stage> stages,
+            int tableSize,
+            ProgramKeeper keeper,
+            ContextOffsets offsets) {
         HostIdentity host = new HostIdentity();
-        EndpointMaps maps =
-                EndpointMaps.open(
-                        predecessorMaps(bridge),
-                        stages.contains(Stage.POLICY),
-                        stages.contains(Stage.FLOWS),
-                        tableSize);
+        PortPrograms attachments = new PortPrograms(keeper);
+        EndpointMaps maps = null;
         try {
-            return new PolicyEnforcer(bridge, maps, host, offsets);
+            maps =
+                    EndpointMaps.open(
+                            adopt(bridge, attachments),
+                            stages.contains(Stage.POLICY),
+                            stages.contains(Stage.FLOWS),
+                            tableSize);
+            return new PolicyEnforcer(bridge, maps, host, offsets, attachments);
         } catch (RuntimeException refused) {
-            maps.close();
+            attachments.close();
+            Optional.ofNullable(maps).ifPresent(EndpointMaps::close);
             throw refused;
         }
     }
 
-    private static List<Integer> predecessorMaps(String bridge) {
-        try (Links links = new Links();
-                PortPrograms programs = new PortPrograms()) {
-            for (Link link : ports(links.all(), bridge)) {
-                Optional<BpfProgram> program = programs.find(link, PortPrograms.FROM_CONTAINER);
-                if (program.isPresent()) {
-                    try (BpfProgram found = program.get()) {
-                        return found.description().mapIds();
-                    }
+    /** Returns the ids of the predecessor's maps. */
+    private static List<Integer> adopt(String bridge, PortPrograms programs) {
+        List<Link> all;
+        try (Links links = new Links()) {
+            all = links.all();
+        }
+        programs.detachFromFormerGuests(all);
+        ports(all, bridge).forEach(programs::adopt);
+        for (Link link : ports(all, bridge)) {
+            Optional<BpfProgram> program = programs.find(link, PortPrograms.FROM_CONTAINER);
+            if (program.isPresent()) {
+                try (BpfProgram found = program.get()) {
+                    return found.description().mapIds();
                 }
             }
-            return List.of();
         }
+        return List.of();
     }
 
     /**
@@ -167,10 +187,63 @@ public final class PolicyEnforcer implements AutoCloseable {
         containers.forEach(this::guard);
     }
 
-    /** Guards a port from now on; a predecessor's programs there are replaced. */
+    /** Guards a container's port from now on; a predecessor's programs there are replaced. */
     public synchronized void guard(Link port) {
         attachments.attach(port, PortPrograms.FROM_CONTAINER, program(true));
         attachments.attach(port, PortPrograms.TO_CONTAINER, program(false));
+        release(port);
+    }
+
+    /** Whether a port has a container's programs, of this enforcer or of its predecessor. */
+    public synchronized boolean isContainerPort(Link port) {
+        return attachments.isKept(port, PortPrograms.FROM_CONTAINER);
+    }
+
+    /** Likewise for the program of {@link #guardGuest}. */
+    public synchronized boolean isGuestPort(Link port) {
+        return attachments.isKept(port, PortPrograms.FROM_GUEST);
+    }
+
+    /**
+     * Sets whether frames that arrive at a port are dropped if their source has an owner. It has no
+     * effect on a container's port.
+     *
+     * @param isVerified must be false without {@link Stage#POLICY}
+     */
+    public synchronized void guardGuest(Link port, boolean isVerified) {
+        if (!isVerified) {
+            attachments.detach(port, PortPrograms.FROM_GUEST);
+        } else if (!isContainerPort(port)) {
+            attachments.attach(port, PortPrograms.FROM_GUEST, programs.of(ProgramHook.FROM_GUEST));
+        }
+    }
+
+    /**
+     * Turns a port into a guest's if it still has a predecessor's container programs, and these
+     * verify nothing or it cannot be a container's. Call it once all known containers are guarded.
+     */
+    public synchronized void reclassifyAsGuest(Link port) {
+        if (attachments.isInherited(port)
+                && !(port.kind().equals("veth")
+                        && attachments.enforcesPolicy(port, PortPrograms.FROM_CONTAINER))) {
+            attachments.attach(port, PortPrograms.FROM_GUEST, programs.of(ProgramHook.FROM_GUEST));
+            attachments.detach(port, PortPrograms.TO_CONTAINER);
+            attachments.detach(port, PortPrograms.FROM_CONTAINER);
+        }
+    }
+
+    /** Removes the programs of {@link #guardGuest} and {@link #guardHost} from a link. */
+    public synchronized void release(Link link) {
+        for (String name : List.of(PortPrograms.FROM_GUEST, PortPrograms.FROM_HOST)) {
+            if (attachments.isKept(link, name)) {
+                attachments.detach(link, name);
+            }
+        }
+    }
+
+    /** As {@link AttachedPrograms#copyHostProgram}, and the keeper then restores the copy. */
+    public synchronized boolean inheritHostProgram(Link bridge, Link link) {
+        return isContainerPort(link) || attached.copyHostProgram(bridge, link);
     }
 
     /**
@@ -180,7 +253,9 @@ public final class PolicyEnforcer implements AutoCloseable {
      * @param link the bridge, or a port of it that is not a container's
      */
     public synchronized void guardHost(Link link) {
-        attachments.attach(link, PortPrograms.FROM_HOST, programs.of(ProgramHook.BRIDGE_EXIT));
+        if (!isContainerPort(link)) {
+            attachments.attach(link, PortPrograms.FROM_HOST, programs.of(ProgramHook.BRIDGE_EXIT));
+        }
     }
 
     /** Evaluates containers' packets again where they enter the host's stack, after DNAT. */
@@ -364,7 +439,9 @@ public final class PolicyEnforcer implements AutoCloseable {
     public static int removeAll(String bridge) {
         try (Links links = new Links();
                 PortPrograms programs = new PortPrograms()) {
-            return (int) ports(links.all(), bridge).stream().filter(programs::detach).count();
+            List<Link> all = links.all();
+            programs.detachFromFormerGuests(all);
+            return (int) ports(all, bridge).stream().filter(programs::detach).count();
         }
     }
 

@@ -19,7 +19,7 @@ public final class PortGuards {
                 PortPrograms programs = new PortPrograms()) {
             int index = links.byName(bridge).map(Link::index).orElse(-1);
             return links.all().stream()
-                    .filter(link -> link.masterIndex() == index && link.peerNamespaceId() >= 0)
+                    .filter(link -> link.masterIndex() == index && link.leadsToNamespace())
                     .filter(port ->
                             !programs.enforcesPolicy(port, PortPrograms.FROM_CONTAINER)
                                     || !programs.enforcesPolicy(port, PortPrograms.TO_CONTAINER))

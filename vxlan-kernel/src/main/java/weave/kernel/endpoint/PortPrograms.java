@@ -1,75 +1,122 @@
 package weave.kernel.endpoint;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import weave.kernel.attach.ProgramAttacher;
+import weave.kernel.attach.ProgramKeeper;
+import weave.kernel.attach.ProgramSlot;
 import weave.kernel.link.Link;
 import weave.kernel.tc.Hook;
-import weave.kernel.tc.TrafficControl;
-import weave.linux.bpf.Bpf;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
-import weave.linux.bpf.Tcx;
 
 /**
- * Where the policy programs are at a link: before all others, at TCX; as filters of traffic control
- * where the kernel has none (before Linux 6.6). They are found again by their names. Used by one
- * thread, in the links' network namespace.
+ * The slots of the endpoint programs at a link, by the programs' names. Used by one thread, in the
+ * links' network namespace.
  */
 public final class PortPrograms implements AutoCloseable {
-    /** What all names of such programs begin with. */
-    private static final String PREFIX = "weave_policy";
-
-    static final String FROM_CONTAINER = PREFIX + "_o";
-    static final String TO_CONTAINER = PREFIX + "_i";
-    static final String FROM_HOST = PREFIX + "_h";
-    static final String TO_HOST = PREFIX + "_n";
-    static final String PAST_PORT = PREFIX + "_p";
+    static final String FROM_CONTAINER = ProgramSlot.ENDPOINT_PREFIX + "_o";
+    static final String TO_CONTAINER = ProgramSlot.ENDPOINT_PREFIX + "_i";
+    static final String FROM_HOST = ProgramSlot.ENDPOINT_PREFIX + "_h";
+    static final String TO_HOST = ProgramSlot.ENDPOINT_PREFIX + "_n";
+    static final String FROM_GUEST = ProgramSlot.ENDPOINT_PREFIX + "_g";
+    static final String PAST_PORT = ProgramSlot.ENDPOINT_PREFIX + "_p";
 
     private static final List<String> ATTACHED =
-            List.of(FROM_CONTAINER, TO_CONTAINER, FROM_HOST, TO_HOST);
-    private static final String FILTER = "weave policy";
+            List.of(FROM_CONTAINER, TO_CONTAINER, FROM_HOST, TO_HOST, FROM_GUEST);
 
-    /** Before those that carry frames away. */
+    /** Before the filters that redirect frames. */
     private static final int PRIORITY = 6783;
 
-    private final TrafficControl control = new TrafficControl();
-    private final boolean hasTcx = Bpf.hasTcx();
+    private final ProgramAttacher attacher;
 
-    /** Tells whether a program at a port is one of policy's, by its name. */
+    /** The indexes of the ports whose container programs are a predecessor's. */
+    private final Set<Integer> inherited = new HashSet<>();
+
+    /** For inspecting and removing programs. */
+    PortPrograms() {
+        this(new ProgramKeeper());
+    }
+
+    PortPrograms(ProgramKeeper keeper) {
+        attacher = new ProgramAttacher(keeper);
+    }
+
+    /** Whether a program at a port is an endpoint program, by its name. */
     public static boolean isPolicy(String programName) {
-        return programName.startsWith(PREFIX);
+        return programName.startsWith(ProgramSlot.ENDPOINT_PREFIX);
     }
 
-    /** Tells whether a filter at a port is one of policy's, by its name. */
+    /** Whether a filter at a port has an endpoint program, by its name. */
     public static boolean isPolicyFilter(String filterName) {
-        return filterName.equals(FILTER);
+        return filterName.equals(ProgramSlot.ENDPOINT_FILTER);
     }
 
-    /** Whether a program is where frames arrive at the link; else where they leave it. */
-    private static boolean isIngress(String name) {
-        return name.equals(FROM_CONTAINER) || name.equals(TO_HOST);
+    /** Without TCX, the two egress programs share one filter. */
+    private static ProgramSlot slot(String name) {
+        return switch (name) {
+            case FROM_CONTAINER -> slot(name, Hook.INGRESS, 1);
+            case TO_HOST -> slot(name, Hook.INGRESS, 2);
+            case FROM_GUEST -> slot(name, Hook.INGRESS, 3);
+            default -> slot(name, Hook.EGRESS, 1);
+        };
     }
 
-    /** Without TCX, only the handle tells the bridge's ingress filter from a container's. */
-    private static int handle(String name) {
-        return name.equals(TO_HOST) ? 2 : 1;
+    private static ProgramSlot slot(String name, Hook hook, int handle) {
+        return new ProgramSlot(
+                ProgramSlot.Role.ENDPOINT,
+                hook,
+                name,
+                ProgramSlot.ENDPOINT_FILTER,
+                PRIORITY,
+                handle);
     }
 
-    private static Hook hook(String name) {
-        return isIngress(name) ? Hook.INGRESS : Hook.EGRESS;
-    }
-
-    /** Puts a program at a link, in the place of a predecessor's if there is one. */
+    /** Attaches a program, in place of a predecessor's if there is one. */
     void attach(Link link, String name, BpfProgram program) {
-        if (!hasTcx) {
-            control.addClsactKeepingRedirect(link);
-            control.setFilter(link, hook(name), PRIORITY, handle(name), FILTER, program);
-            return;
-        }
-        Tcx.put(program, link.index(), isIngress(name), true);
+        noteInherited(link, name, false);
+        attacher.attach(link, slot(name), program);
     }
 
-    /** Takes all of them away. Returns whether there was one. */
+    /** Attaches a program wherever this object has attached the outdated one. */
+    void replace(BpfProgram outdated, BpfProgram program) {
+        attacher.replace(outdated, program);
+    }
+
+    /** Keeps a predecessor's programs in their slots until they are replaced. */
+    void adopt(Link link) {
+        for (String name : ATTACHED) {
+            Optional<BpfProgram> program = find(link, name);
+            if (program.isPresent()) {
+                try (BpfProgram found = program.get()) {
+                    attacher.adopt(link, slot(name), found);
+                    noteInherited(link, name, true);
+                }
+            }
+        }
+    }
+
+    private void noteInherited(Link link, String name, boolean isInherited) {
+        if (name.equals(FROM_CONTAINER) && isInherited) {
+            inherited.add(link.index());
+        } else if (name.equals(FROM_CONTAINER)) {
+            inherited.remove(link.index());
+        }
+    }
+
+    /** Whether a port still has the container programs that {@link #adopt} found. */
+    boolean isInherited(Link port) {
+        return inherited.contains(port.index());
+    }
+
+    /** Whether this object has attached or adopted that program. Does not query the kernel. */
+    boolean isKept(Link link, String name) {
+        return attacher.isKept(link, slot(name));
+    }
+
+    /** Removes all of them. Returns whether there was one. */
     boolean detach(Link link) {
         boolean had = false;
         for (String name : ATTACHED) {
@@ -80,18 +127,21 @@ public final class PortPrograms implements AutoCloseable {
 
     /** Returns whether the link had that program. */
     boolean detach(Link link, String name) {
-        Optional<BpfProgram> program = find(link, name);
-        if (program.isPresent()) {
-            try (BpfProgram found = program.get()) {
-                if (hasTcx) {
-                    Tcx.detach(found, link.index(), isIngress(name));
-                } else {
-                    control.removeFilter(link, hook(name), PRIORITY, handle(name), FILTER);
-                    control.removeUnusedClsact(link);
-                }
+        noteInherited(link, name, false);
+        attacher.release(link, slot(name));
+        return has(link, name) && attacher.detach(link, slot(name));
+    }
+
+    /** Removes the guest program from links that have left their bridge while no daemon ran. */
+    void detachFromFormerGuests(List<Link> links) {
+        for (Link link : links) {
+            if (has(link, FROM_GUEST)
+                    && links.stream()
+                            .filter(master -> master.index() == link.masterIndex())
+                            .noneMatch(master -> has(master, FROM_HOST))) {
+                detach(link);
             }
         }
-        return program.isPresent();
     }
 
     /** Whether a program of that name is attached to a link, and has the policy stage. */
@@ -118,31 +168,18 @@ public final class PortPrograms implements AutoCloseable {
         return program.isPresent();
     }
 
-    /** Whether it is this very program. */
-    boolean has(Link link, String name, BpfProgram program) {
-        Optional<BpfProgram> attached = find(link, name);
-        attached.ifPresent(BpfProgram::close);
-        return attached.filter(one -> one.description().id() == program.description().id())
-                .isPresent();
-    }
-
-    /**
-     * The program of that name at a link, whoever put it there; the caller closes it. Without TCX a
-     * link has one place for each direction, so its filter can be no other.
-     */
+    /** The program of that name at a link, whichever process attached it; the caller closes it. */
     Optional<BpfProgram> find(Link link, String name) {
-        if (hasTcx) {
-            return Tcx.find(name, link.index(), isIngress(name));
+        Optional<BpfProgram> program = attacher.find(link, slot(name));
+        if (program.isPresent() && !program.get().description().name().equals(name)) {
+            program.get().close();
+            return Optional.empty();
         }
-        return control.hasClsact(link)
-                ? control.filter(link, hook(name), PRIORITY, handle(name))
-                        .filter(filter -> isPolicyFilter(filter.name()))
-                        .flatMap(filter -> BpfProgram.find(filter.programId()))
-                : Optional.empty();
+        return program;
     }
 
     @Override
     public void close() {
-        control.close();
+        attacher.close();
     }
 }

@@ -5,6 +5,9 @@ enum ProgramHook {
     /** The ingress of a container's port. */
     FROM_CONTAINER,
 
+    /** The ingress of a bridge port that is neither a container's nor the daemon's. */
+    FROM_GUEST,
+
     /** The egress of a container's port. */
     TO_CONTAINER,
 
@@ -17,14 +20,26 @@ enum ProgramHook {
     /** The ingress of the bridge device, where packets leave the bridge for the host's stack. */
     BRIDGE_INPUT;
 
-    /** Whether a local container is the packet's source. */
+    /** Whether a local container or guest is the packet's source. */
     boolean isOutbound() {
-        return this == FROM_CONTAINER || isAtBridge();
+        return isAtSender() || isAtBridge();
     }
 
-    /** Whether the frame is being sent, and may never have passed a driver's receive path. */
-    boolean isEgress() {
-        return this == TO_CONTAINER || this == BRIDGE_EXIT;
+    /** Whether the frame is about to enter the bridge by its sender's port. */
+    boolean isAtSender() {
+        return this == FROM_CONTAINER || this == FROM_GUEST;
+    }
+
+    /** Whether the program has nothing to do without policy. */
+    boolean needsPolicy() {
+        return this == FROM_GUEST || this == BRIDGE_INPUT;
+    }
+
+    /**
+     * Whether the frame may never have passed a driver's receive path, which reads its EtherType.
+     */
+    boolean mayClaimProtocol() {
+        return this == TO_CONTAINER || this == BRIDGE_EXIT || this == FROM_GUEST;
     }
 
     /** Whether the program only evaluates again what a container's port has passed. */

@@ -25,8 +25,8 @@ import weave.linux.bpf.StackAllocator;
  * source, as the sender of ARP, or as the target or link-layer address in neighbour discovery. In
  * strict mode it also drops addresses without an owner, router advertisements and redirects.
  *
- * <p>At the bridge device it checks {@link GuestFrames}. A guest owns nothing, so strict mode does
- * not apply to it.
+ * <p>It also checks the bridge's guests: at their port, or as {@link GuestFrames} at the bridge
+ * device if they have none. A guest owns nothing, so strict mode does not apply to it.
  */
 final class SourceCheck {
     private static final int ARP_SENDER_MAC_OFFSET = 22;
@@ -75,10 +75,10 @@ final class SourceCheck {
     private void frame() {
         Label arp = new Label("verify ARP");
         Label notIp = new Label("verify another protocol");
-        if (isGuest()) {
-            describeGuest();
-        } else {
-            findSender();
+        switch (pipeline.hook) {
+            case BRIDGE_EXIT -> describeGuest();
+            case FROM_GUEST -> pipeline.clear(sender);
+            default -> findSender();
         }
         pipeline.copy(claimed, pipeline.source());
         checkMac(Ethernet.SOURCE_OFFSET);
@@ -95,13 +95,13 @@ final class SourceCheck {
         checkClaimed();
         asm.jump(verified).label(spoofed);
         pipeline.copy(pipeline.peer, claimed);
-        if (isGuest()) {
+        if (isAtBridge()) {
             asm.store(pipeline.wire.get(ConnectionKey.IFINDEX), Drop.GUEST);
         }
         asm.store(pipeline.dropReason, DropCounter.SPOOFED).jump(pipeline.deny).label(verified);
     }
 
-    private boolean isGuest() {
+    private boolean isAtBridge() {
         return pipeline.hook == ProgramHook.BRIDGE_EXIT;
     }
 
@@ -184,7 +184,7 @@ final class SourceCheck {
     }
 
     private void rejectIfStrict() {
-        if (!isGuest()) {
+        if (pipeline.hook == ProgramHook.FROM_CONTAINER) {
             asm.loadMapValue(R1, pipeline.maps.of(Table.STRICT), 0);
             pipeline.jumpIf(Scalar.VALUE.at(R1), NOT_EQUAL, 0, spoofed);
         }
@@ -239,8 +239,9 @@ final class SourceCheck {
 
     /**
      * The kernel has removed the outer VLAN tag, so the packet behind one tag is checked like any
-     * other. A receiver ignores tags of VLAN 0, so a second tag behind one could hide any source. A
-     * guest's outer tag may still be in the frame, and then hides the source itself.
+     * other. A receiver ignores tags of VLAN 0, so a second tag behind one could hide any source.
+     * At the bridge device the outer tag may still be in the frame, and then hides the source
+     * itself.
      */
     private void nestedTags() {
         Label nested = new Label("nested VLAN tags");
@@ -249,7 +250,7 @@ final class SourceCheck {
                 .jumpIf(R1, NOT_EQUAL, network16(Ethernet.TYPE_VLAN_SERVICE), verified)
                 .label(nested);
         rejectIfStrict();
-        if (isGuest()) {
+        if (isAtBridge()) {
             Location control = mac.slice(0, Short.BYTES);
             asm.mov(R2, Ethernet.HEADER_LENGTH);
             pipeline.loadBytes(control, pipeline.drop);

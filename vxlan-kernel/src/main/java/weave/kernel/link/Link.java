@@ -54,6 +54,14 @@ public record Link(
         String alias) {
     private static final int MAC_LENGTH = 6;
 
+    /**
+     * Whether it is a veth whose peer is in another namespace, as a container's port is. A macvlan
+     * or tunnel also has a {@link #peerNamespaceId} if its lower device is in one.
+     */
+    public boolean leadsToNamespace() {
+        return peerNamespaceId >= 0 && kind.equals("veth");
+    }
+
     /** The other end of a veth pair that has just been made. */
     public Link otherEnd(VethEnd end) {
         return new Link(

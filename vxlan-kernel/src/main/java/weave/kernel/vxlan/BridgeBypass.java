@@ -23,8 +23,8 @@ public interface BridgeBypass {
 
     /**
      * Checks the ports for foreign BPF programs and packet sockets, for which the kernel sends no
-     * notification. Frames then go through these ports. To be called every few seconds, always on
-     * the same thread in the host's network namespace.
+     * notification. Frames then go through these ports. To be called every few seconds, in the
+     * host's network namespace.
      *
      * @return whether there are ports at all
      */

@@ -154,7 +154,7 @@ final class BridgePorts implements AutoCloseable {
         if (isOther) {
             changed.add(port.index());
         }
-        boolean isLost = needsProgram(port) && !isTap(port) && !hooks.isAttached(port);
+        boolean isLost = needsProgram(port) && !isTap(port) && !hooks.isKept(port);
         if (isOther || isLost || pending.contains(port.index())) {
             serve(port, surroundings);
         }
@@ -368,10 +368,10 @@ final class BridgePorts implements AutoCloseable {
             return TapBypass.BEHIND_TAP;
         }
         if (mode.isPerConnection()) {
-            boolean isTracked = port.get().peerNamespaceId() >= 0 && needsProgram(port.get());
+            boolean isTracked = port.get().leadsToNamespace() && needsProgram(port.get());
             return isTracked ? DatapathMaps.LOCAL_TRACKED : DatapathMaps.LOCAL_BRIDGE;
         }
-        if (port.get().peerNamespaceId() < 0 || controls.isForeign(index)) {
+        if (!port.get().leadsToNamespace() || controls.isForeign(index)) {
             return DatapathMaps.LOCAL_PORT;
         }
         return controls.guard(index) == Guard.NONE

@@ -6,6 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import weave.kernel.attach.ProgramAttacher;
+import weave.kernel.attach.ProgramKeeper;
+import weave.kernel.attach.ProgramSlot;
+import weave.kernel.attach.ProgramSlot.Role;
 import weave.kernel.endpoint.AttachedPrograms;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
@@ -28,6 +32,11 @@ final class Devices implements AutoCloseable {
 
     private static final int HANDLE = 1;
 
+    static final String FROM_BRIDGE = "weave_bridge";
+    private static final String INBOUND = "weave_in";
+    private static final String DELIVERY = "weave_deliver";
+    private static final String STAND_IN = "weave_stand_in";
+
     private static final String VXLAN = "vxlan";
     private static final String VXLAN_PREFIX = "vxlan-";
     private static final Pattern DEVICE_NAME = Pattern.compile(VXLAN_PREFIX + "([0-9]{1,5})");
@@ -42,7 +51,7 @@ final class Devices implements AutoCloseable {
     private static final int VXLAN_MTU = 65_485;
 
     private final Links links = new Links();
-    private final TrafficControl control = new TrafficControl();
+    private final ProgramAttacher attacher;
     private final AttachedPrograms endpoints = new AttachedPrograms();
     private final Map<Integer, BpfProgram> inbound = new HashMap<>();
     private final GuestPrograms guests;
@@ -64,9 +73,10 @@ final class Devices implements AutoCloseable {
      * @param bridge the bridge whose datapath it is: the devices of other daemons are left alone
      * @param udpPort the port on which we receive VXLAN
      */
-    Devices(String bridge, int udpPort, DatapathMaps maps, int keyLength) {
+    Devices(String bridge, int udpPort, DatapathMaps maps, int keyLength, ProgramKeeper keeper) {
+        attacher = new ProgramAttacher(keeper);
         filterName = NAME_PREFIX + bridge;
-        guests = new GuestPrograms(control, filterName);
+        guests = new GuestPrograms(attacher, filterName);
         String guestName = GuestPrograms.programName(filterName);
         this.udpPort = udpPort;
         this.maps = maps;
@@ -76,8 +86,8 @@ final class Devices implements AutoCloseable {
                 load(
                         guestName,
                         OutboundProgram.assembleForPort(maps, daemon, tap, guard, keyLength));
-        fromBridge = load("weave_bridge", OutboundProgram.assembleForTap(maps, keyLength));
-        delivery = load("weave_deliver", DeliveryProgram.assemble(maps, daemon, guard, keyLength));
+        fromBridge = load(FROM_BRIDGE, OutboundProgram.assembleForTap(maps, keyLength));
+        delivery = load(DELIVERY, DeliveryProgram.assemble(maps, daemon, guard, keyLength));
     }
 
     /**
@@ -100,10 +110,10 @@ final class Devices implements AutoCloseable {
                         udpPort,
                         port ->
                                 load(
-                                        "weave_in",
+                                        INBOUND,
                                         InboundProgram.assemble(
                                                 maps, daemon, guard, port, keyLength)));
-        attach(device, Hook.INGRESS, program);
+        attach(device, INBOUND, program);
         if (!device.isUp()) {
             links.setUp(device);
         }
@@ -145,13 +155,13 @@ final class Devices implements AutoCloseable {
         int bridge = links.byName(config.bridge()).map(Link::index).orElse(-1);
         for (Link link : links.all()) {
             Matcher device = DEVICE_NAME.matcher(link.name());
-            if (device.matches() && ownFilter(control, link, filterName).isPresent()) {
+            if (device.matches() && mapsOf(attacher, link, filterName).isPresent()) {
                 vxlan(Integer.parseInt(device.group(1)), config.self());
             } else if (link.masterIndex() != bridge
                     && !link.name().equals(config.bridgeTap())
-                    && isUplink(link)) {
+                    && guests.isAttached(link, udpPort)) {
                 if (steering == null) {
-                    guests.detach(link);
+                    guests.detach(link, udpPort);
                 } else {
                     attachUplink(link);
                 }
@@ -159,9 +169,12 @@ final class Devices implements AutoCloseable {
         }
     }
 
-    private static Optional<Filter> ownFilter(TrafficControl control, Link link, String name) {
-        return control.filter(link, Hook.INGRESS, PRIORITY, HANDLE)
-                .filter(found -> found.name().equals(name));
+    /** The ids of the maps of the program that a bridge's daemon has left on a VXLAN device. */
+    private static Optional<List<Integer>> mapsOf(
+            ProgramAttacher attacher, Link device, String filterName) {
+        Optional<BpfProgram> program = attacher.findFilter(device, slot(INBOUND, filterName));
+        program.ifPresent(BpfProgram::close);
+        return program.map(found -> found.description().mapIds());
     }
 
     /** Looks up the plain device, which gets the packets that are steered. */
@@ -189,7 +202,7 @@ final class Devices implements AutoCloseable {
 
     /** Attaches the {@link DeliveryProgram} to the plain device. */
     void attachPlain(Link device) {
-        attach(device, Hook.INGRESS, delivery);
+        attach(device, DELIVERY, delivery);
     }
 
     /** Attaches the {@link SteeringProgram} to a link by which VXLAN arrives. */
@@ -199,9 +212,9 @@ final class Devices implements AutoCloseable {
         guests.attach(uplink, udpPort, steering);
     }
 
-    /** Tells whether a link still has the {@link SteeringProgram}. */
+    /** Whether the {@link SteeringProgram} is kept on a link. */
     boolean isUplink(Link link) {
-        return guests.isAttached(link, udpPort);
+        return guests.isKept(link, udpPort);
     }
 
     /** The name of the device for VXLAN on a UDP port. */
@@ -232,7 +245,7 @@ final class Devices implements AutoCloseable {
 
     /** The containers' ports, which get the {@link OutboundProgram}. */
     PortHooks ports() {
-        return new PortHooks(links, control, guests, endpoints, fromPort);
+        return new PortHooks(links, attacher.control(), guests, endpoints, fromPort);
     }
 
     /** The bypass for the frames that are left to user space; idle until {@link #attachTap}. */
@@ -247,7 +260,7 @@ final class Devices implements AutoCloseable {
      */
     void attachTap(Link bridgeTap) {
         if (Bpf.hasTcx()) {
-            tap.attach(bridgeTap, guests.programName(), guard);
+            tap.attach(bridgeTap, guests, guard);
         }
     }
 
@@ -261,17 +274,15 @@ final class Devices implements AutoCloseable {
      * so that it sees them before user space does.
      */
     void attachBridgePort(Link port) {
-        attach(port, Hook.EGRESS, fromBridge);
+        attach(port, FROM_BRIDGE, fromBridge);
     }
 
     /** Attaches it to the {@link StandIn}, behind the endpoint program that the bridge has. */
     void attachStandIn(Link port, Link bridge) {
         endpoints.copyHostProgram(bridge, port);
         try (BpfProgram program =
-                load(
-                        "weave_stand_in",
-                        OutboundProgram.assembleForStandIn(maps, daemon, keyLength))) {
-            attach(port, Hook.EGRESS, program);
+                load(STAND_IN, OutboundProgram.assembleForStandIn(maps, daemon, keyLength))) {
+            attach(port, STAND_IN, program);
         }
     }
 
@@ -293,19 +304,13 @@ final class Devices implements AutoCloseable {
     /** Returns the ids of the maps of the program that a predecessor has left on a VXLAN device. */
     static Optional<List<Integer>> mapsLeft(String bridge) {
         try (Links links = new Links();
-                TrafficControl control = new TrafficControl()) {
-            for (Link link : links.all()) {
-                // The program on the plain device uses only some of the maps.
-                if (link.kind().equals(VXLAN) && !link.name().endsWith(PLAIN_SUFFIX)) {
-                    Optional<Filter> filter = ownFilter(control, link, NAME_PREFIX + bridge);
-                    if (filter.isPresent()) {
-                        try (BpfProgram program = BpfProgram.ofId(filter.get().programId())) {
-                            return Optional.of(program.description().mapIds());
-                        }
-                    }
-                }
-            }
-            return Optional.empty();
+                ProgramAttacher attacher = new ProgramAttacher()) {
+            // The program on the plain device uses only some of the maps.
+            return links.all().stream()
+                    .filter(link -> link.kind().equals(VXLAN))
+                    .filter(link -> !link.name().endsWith(PLAIN_SUFFIX))
+                    .flatMap(link -> mapsOf(attacher, link, filterName(bridge)).stream())
+                    .findFirst();
         }
     }
 
@@ -316,9 +321,11 @@ final class Devices implements AutoCloseable {
      */
     static int removeAll(String bridge) {
         try (Links links = new Links();
-                TrafficControl control = new TrafficControl()) {
-            GuestPrograms guests = new GuestPrograms(control, NAME_PREFIX + bridge);
+                ProgramAttacher attacher = new ProgramAttacher()) {
+            GuestPrograms guests = new GuestPrograms(attacher, filterName(bridge));
             List<Link> had = detachAll(guests, links.all());
+            // A TAP that is handed over may have its program at TCX.
+            had.forEach(link -> attacher.detach(link, slot(FROM_BRIDGE, filterName(bridge))));
             // All programs go first: as soon as a device is deleted, somebody else may get its
             // port.
             had.stream()
@@ -333,7 +340,7 @@ final class Devices implements AutoCloseable {
         try {
             return links.stream()
                     .filter(link -> !guests.hasTapCallOnly(link))
-                    .filter(guests::detach)
+                    .filter(link -> guests.detach(link, HANDLE))
                     .toList();
         } catch (LinuxException refused) {
             // A kernel without BPF has never run the datapath. If its devices exist, only this
@@ -359,9 +366,9 @@ final class Devices implements AutoCloseable {
         for (Hook hook : Hook.values()) {
             for (Filter filter : control.filters(link, hook)) {
                 had |=
-                        filter.priority() == PRIORITY
+                        filter.name().equals(name)
                                 && control.removeFilter(
-                                        link, hook, PRIORITY, filter.handle(), name);
+                                        link, hook, filter.priority(), filter.handle(), name);
             }
         }
         if (had) {
@@ -370,9 +377,14 @@ final class Devices implements AutoCloseable {
         return had;
     }
 
-    private void attach(Link link, Hook hook, BpfProgram program) {
-        control.addClsact(link);
-        control.setFilter(link, hook, PRIORITY, HANDLE, filterName, program);
+    private void attach(Link link, String name, BpfProgram program) {
+        attacher.attach(link, slot(name, filterName), program);
+    }
+
+    private static ProgramSlot slot(String name, String filterName) {
+        Role role = name.equals(FROM_BRIDGE) ? Role.TAP : Role.DEVICE;
+        Hook hook = name.equals(FROM_BRIDGE) || name.equals(STAND_IN) ? Hook.EGRESS : Hook.INGRESS;
+        return new ProgramSlot(role, hook, name, filterName, PRIORITY, HANDLE);
     }
 
     private static BpfProgram load(String name, BpfCode code) {
@@ -393,7 +405,7 @@ final class Devices implements AutoCloseable {
         guard.close();
         tap.close();
         endpoints.close();
-        control.close();
+        attacher.close();
         links.close();
     }
 }

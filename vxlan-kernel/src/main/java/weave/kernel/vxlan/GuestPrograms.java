@@ -3,13 +3,14 @@ package weave.kernel.vxlan;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import weave.kernel.attach.ProgramAttacher;
+import weave.kernel.attach.ProgramSlot;
 import weave.kernel.endpoint.PortPrograms;
 import weave.kernel.link.Link;
 import weave.kernel.tc.Filter;
 import weave.kernel.tc.Hook;
 import weave.kernel.tc.Qdisc;
 import weave.kernel.tc.TrafficControl;
-import weave.linux.bpf.Bpf;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.Tcx;
 
@@ -32,16 +33,19 @@ final class GuestPrograms {
 
     private static final List<String> FILTERS_ONLY = List.of("clsact", INGRESS);
 
+    private final ProgramAttacher attacher;
     private final TrafficControl control;
     private final String filterName;
     private final String programName;
-    private final boolean hasTcx = Bpf.hasTcx();
+    private final boolean hasTcx;
 
     /**
      * @param filterName the name of our filters
      */
-    GuestPrograms(TrafficControl control, String filterName) {
-        this.control = control;
+    GuestPrograms(ProgramAttacher attacher, String filterName) {
+        this.attacher = attacher;
+        this.control = attacher.control();
+        this.hasTcx = attacher.hasTcx();
         this.filterName = filterName;
         programName = programName(filterName);
     }
@@ -70,38 +74,39 @@ final class GuestPrograms {
      * @param mayHaveFilters whether the link may have any
      */
     void attach(Link link, int handle, BpfProgram program, boolean mayHaveFilters) {
-        if (!hasTcx) {
-            control.addClsact(link);
-            control.setFilter(link, Hook.INGRESS, Devices.PRIORITY, handle, filterName, program);
-            return;
-        }
-        Tcx.put(program, link.index(), IS_INGRESS, false);
-        if (mayHaveFilters) {
+        attacher.attach(link, slot(handle), program);
+        if (hasTcx && mayHaveFilters) {
             // A predecessor that did not know TCX may have left one.
             Devices.removeFilters(control, link, filterName);
         }
     }
 
-    /** Removes our program, however it is attached. Returns whether there was one. */
-    boolean detach(Link link) {
-        boolean hadFilter = Devices.removeFilters(control, link, filterName);
-        Optional<BpfProgram> program = ours(link);
-        if (program.isPresent()) {
-            try (BpfProgram found = program.get()) {
-                Tcx.detach(found, link.index(), IS_INGRESS);
-            }
-        }
-        return hadFilter || program.isPresent();
+    private ProgramSlot slot(int handle) {
+        return new ProgramSlot(
+                ProgramSlot.Role.ACCELERATOR,
+                Hook.INGRESS,
+                programName,
+                filterName,
+                Devices.PRIORITY,
+                handle);
     }
 
+    /** Removes our program, however it is attached. Returns whether there was one. */
+    boolean detach(Link link, int handle) {
+        boolean had = attacher.detach(link, slot(handle));
+        return Devices.removeFilters(control, link, filterName) || had;
+    }
+
+    /** Whether any process has attached the program. */
     boolean isAttached(Link link, int handle) {
-        if (!hasTcx) {
-            return control.hasClsact(link)
-                    && control.filter(link, Hook.INGRESS, Devices.PRIORITY, handle).isPresent();
-        }
-        Optional<BpfProgram> program = ours(link);
+        Optional<BpfProgram> program = attacher.find(link, slot(handle));
         program.ifPresent(BpfProgram::close);
         return program.isPresent();
+    }
+
+    /** Whether this process has attached it, and the keeper has not had to give it up. */
+    boolean isKept(Link link, int handle) {
+        return attacher.isKept(link, slot(handle));
     }
 
     /** Whether our program on a link is that of a {@link SleeveBypass}. */
@@ -175,6 +180,7 @@ final class GuestPrograms {
         return Tcx.descriptions(link.index(), isIngress).stream()
                 .filter(program ->
                         !program.name().equals(programName)
+                                && !program.name().equals(Devices.FROM_BRIDGE)
                                 && !PortPrograms.isPolicy(program.name()))
                 .findFirst()
                 .map(program ->

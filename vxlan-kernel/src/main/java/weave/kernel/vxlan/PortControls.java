@@ -5,12 +5,11 @@ import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import weave.kernel.attach.TcxReader;
 import weave.kernel.endpoint.AttachedPrograms.Guard;
 import weave.kernel.link.Link;
-import weave.linux.bpf.Tcx;
 
 /**
  * What others have for the frames of the bridge's ports: queueing disciplines, filters, BPF
@@ -19,6 +18,7 @@ import weave.linux.bpf.Tcx;
  */
 final class PortControls {
     private static final Logger LOG = System.getLogger("weaved.fastdp");
+    private static final int HASH_FACTOR = 31;
 
     private final PortHooks hooks;
 
@@ -27,13 +27,13 @@ final class PortControls {
      *
      * @param foreign what others have there, in words; "" if nothing
      * @param guard its endpoint programs
+     * @param unannounced a hash of its programs at TCX and of its packet sockets
      */
-    private record Port(String name, String foreign, Guard guard) {}
+    private record Port(String name, String foreign, Guard guard, long unannounced) {}
 
     private final Map<Integer, Port> ports = new ConcurrentHashMap<>();
 
-    /** Stands for the programs and listeners that {@link #haveGuestsChanged} has seen. */
-    private int guests;
+    private final TcxReader tcx = new TcxReader();
 
     PortControls(PortHooks hooks) {
         this.hooks = hooks;
@@ -45,8 +45,10 @@ final class PortControls {
      * @return whether it is otherwise than at the last look
      */
     boolean look(Link port, Surroundings surroundings) {
+        // First, so that a change during the inspection leads to another.
+        long unannounced = unannounced(port.index(), surroundings.heard());
         String foreign = hooks.foreignControl(port, surroundings);
-        Port now = new Port(port.name(), foreign, hooks.guard(port));
+        Port now = new Port(port.name(), foreign, hooks.guard(port), unannounced);
         Port before = ports.put(port.index(), now);
         boolean isOther = !foreign.equals(before == null ? "" : before.foreign);
         if (isOther) {
@@ -96,23 +98,17 @@ final class PortControls {
     }
 
     /**
-     * Tells whether the ports have other BPF programs at TCX or other listeners than at the last
-     * call. The kernel tells nobody when that changes. May be called on any thread in the ports'
-     * network namespace, but always on the same.
+     * Whether a port has other BPF programs at TCX or other listeners than at its last look. The
+     * kernel announces neither. May be called on any thread in the ports' network namespace.
      */
     boolean haveGuestsChanged() {
-        int now = 0;
         Set<Integer> heard = ports.isEmpty() ? Set.of() : PacketSockets.interfaces();
-        for (int index : ports.keySet()) {
-            now +=
-                    Objects.hash(
-                            index,
-                            heard.contains(index),
-                            Tcx.programs(index, true),
-                            Tcx.programs(index, false));
-        }
-        boolean haveChanged = now != guests;
-        guests = now;
-        return haveChanged;
+        return ports.entrySet().stream()
+                .anyMatch(port -> port.getValue().unannounced != unannounced(port.getKey(), heard));
+    }
+
+    private synchronized long unannounced(int index, Set<Integer> heard) {
+        long programs = tcx.fingerprint(index, true) * HASH_FACTOR + tcx.fingerprint(index, false);
+        return programs * HASH_FACTOR + (heard.contains(index) ? 1 : 0);
     }
 }

@@ -18,19 +18,19 @@ record PortHooks(
         GuestPrograms guests,
         AttachedPrograms endpoints,
         BpfProgram program) {
-    private static final int HANDLE = 1;
+    static final int HANDLE = 1;
 
     void attach(Link port, Surroundings surroundings) {
         guests.attach(port, HANDLE, program, surroundings.hasClsact(port));
     }
 
-    boolean isAttached(Link port) {
-        return guests.isAttached(port, HANDLE);
+    boolean isKept(Link port) {
+        return guests.isKept(port, HANDLE);
     }
 
     /** Removes the program from a port, so that all its frames go to the bridge. */
     void detach(Link port) {
-        guests.detach(port);
+        guests.detach(port, HANDLE);
     }
 
     /** Describes the foreign qdisc, filter, program or packet socket of a port; "" if none. */

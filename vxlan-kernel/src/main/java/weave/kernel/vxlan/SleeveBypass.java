@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import weave.kernel.attach.ProgramAttacher;
+import weave.kernel.attach.ProgramKeeper;
 import weave.kernel.endpoint.AttachedPrograms;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
-import weave.kernel.tc.TrafficControl;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.linux.bpf.Bpf;
@@ -37,19 +38,20 @@ public final class SleeveBypass implements BridgeBypass, AutoCloseable {
     private final PortControls controls;
     private final BridgePorts ports;
 
-    private SleeveBypass(String bridge, String tapName, Deque<Runnable> opened) {
+    private SleeveBypass(
+            String bridge, String tapName, ProgramKeeper keeper, Deque<Runnable> opened) {
         this.opened = opened;
         Links links = new Links();
         opened.push(links::close);
-        TrafficControl control = new TrafficControl();
-        opened.push(control::close);
+        ProgramAttacher attacher = new ProgramAttacher(keeper);
+        opened.push(attacher::close);
         guard = new GuardCall();
         opened.push(guard::close);
         TapBypass tap = new TapBypass();
         opened.push(tap::close);
         // The TAP keeps its program, which must not go on with entries that nobody updates.
         opened.push(() -> tap.retainAll(Set.of()));
-        GuestPrograms guests = new GuestPrograms(control, Devices.filterName(bridge));
+        GuestPrograms guests = new GuestPrograms(attacher, Devices.filterName(bridge));
         BpfProgram program =
                 BpfProgram.load(
                         guests.programName(),
@@ -59,10 +61,10 @@ public final class SleeveBypass implements BridgeBypass, AutoCloseable {
         Link tapLink =
                 links.byName(tapName)
                         .orElseThrow(() -> new LinuxException("look up " + tapName, Errno.ENODEV));
-        tap.attach(tapLink, guests.programName(), guard);
+        tap.attach(tapLink, guests, guard);
         AttachedPrograms endpoints = new AttachedPrograms();
         opened.push(endpoints::close);
-        PortHooks hooks = new PortHooks(links, control, guests, endpoints, program);
+        PortHooks hooks = new PortHooks(links, attacher.control(), guests, endpoints, program);
         controls = new PortControls(hooks);
         ports = new BridgePorts(bridge, tapName, hooks, List.of(tap), refusals, controls);
         opened.push(ports::close);
@@ -73,14 +75,14 @@ public final class SleeveBypass implements BridgeBypass, AutoCloseable {
      *
      * @throws LinuxException if this kernel cannot do it, with the reason
      */
-    public static SleeveBypass start(String bridge, String tap) {
+    public static SleeveBypass start(String bridge, String tap, ProgramKeeper keeper) {
         if (!Bpf.hasTcx()) {
             // A tc filter would need a clsact qdisc, which keeps an ingress qdisc off the ports.
             throw new LinuxException("use TCX", Errno.EOPNOTSUPP, "it needs Linux 6.6 and CAP_BPF");
         }
         Deque<Runnable> opened = new ArrayDeque<>();
         try {
-            SleeveBypass bypass = new SleeveBypass(bridge, tap, opened);
+            SleeveBypass bypass = new SleeveBypass(bridge, tap, keeper, opened);
             bypass.follow();
             return bypass;
         } catch (RuntimeException e) {
@@ -92,9 +94,11 @@ public final class SleeveBypass implements BridgeBypass, AutoCloseable {
     /** Removes the programs that any daemon has left on a bridge's ports. */
     public static void remove(String bridge) {
         try (Links links = new Links();
-                TrafficControl control = new TrafficControl()) {
-            GuestPrograms guests = new GuestPrograms(control, Devices.filterName(bridge));
-            links.all().stream().filter(guests::hasTapCallOnly).forEach(guests::detach);
+                ProgramAttacher attacher = new ProgramAttacher()) {
+            GuestPrograms guests = new GuestPrograms(attacher, Devices.filterName(bridge));
+            links.all().stream()
+                    .filter(guests::hasTapCallOnly)
+                    .forEach(link -> guests.detach(link, PortHooks.HANDLE));
         }
     }
 

@@ -22,7 +22,6 @@ import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.Register;
-import weave.linux.bpf.Tcx;
 
 /**
  * Redirects the frames that user space carries between the containers' ports and the TAP, without
@@ -66,19 +65,20 @@ final class TapBypass implements MacMirror, AutoCloseable {
      * Loads the programs and attaches one to the TAP. They pass everything on while the map is
      * empty.
      *
-     * @param name of the TAP's program, by which {@link GuestPrograms} recognises it as ours
      * @throws LinuxException if the kernel refuses; it needs TCX
      */
-    void attach(Link tap, String name, GuardCall guard) {
+    void attach(Link tap, GuestPrograms guests, GuardCall guard) {
         try (BpfProgram fromTap =
                         BpfProgram.load(
-                                name, BPF_PROG_TYPE_SCHED_CLS, TapPrograms.fromTap(macs, guard));
+                                guests.programName(),
+                                BPF_PROG_TYPE_SCHED_CLS,
+                                TapPrograms.fromTap(macs, guard));
                 BpfProgram toTap =
                         BpfProgram.load(
                                 "weave_port_tap",
                                 BPF_PROG_TYPE_SCHED_CLS,
                                 TapPrograms.toTap(macs, guard))) {
-            Tcx.put(fromTap, tap.index(), true, false);
+            guests.attach(tap, PortHooks.HANDLE, fromTap, /* mayHaveFilters= */ false);
             key.set(JAVA_LONG, 0, 0);
             entry.set(JAVA_INT, 0, toTap.fd());
             calls.update(key.asSlice(0, Integer.BYTES), entry.asSlice(0, Integer.BYTES));

@@ -139,7 +139,7 @@ final class Uplinks implements AutoCloseable {
 
     /**
      * Looks at everything again: links and routes may have changed, somebody may have removed a
-     * device or a program.
+     * device.
      */
     void look() {
         if (devices.plain().isEmpty()) {
@@ -155,7 +155,7 @@ final class Uplinks implements AutoCloseable {
     }
 
     private boolean isServed(int index) {
-        return devices.links().byIndex(index).filter(link -> devices.isUplink(link)).isPresent();
+        return devices.links().byIndex(index).filter(devices::isUplink).isPresent();
     }
 
     private void serve(long peer) {

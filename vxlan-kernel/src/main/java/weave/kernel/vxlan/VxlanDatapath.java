@@ -22,6 +22,7 @@ import weave.core.fastdp.ProbeListener;
 import weave.core.fastdp.UpcallPort;
 import weave.core.overlay.OverlayTraffic;
 import weave.core.udp.SocketFamily;
+import weave.kernel.attach.ProgramKeeper;
 import weave.kernel.link.Link;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
@@ -72,7 +73,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
 
     private BridgeFollower follower;
 
-    private VxlanDatapath(VxlanConfig config, DatapathMaps maps) {
+    private VxlanDatapath(VxlanConfig config, DatapathMaps maps, ProgramKeeper keeper) {
         this.config = config;
         this.maps = maps;
         OuterClass.write(maps.dscp(), config.dscp());
@@ -84,7 +85,13 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         if (config.hasPassword()) {
             maps.addAdmitted();
         }
-        devices = new Devices(config.bridge(), config.udpPort(), maps, TunnelAddresses.keyLength());
+        devices =
+                new Devices(
+                        config.bridge(),
+                        config.udpPort(),
+                        maps,
+                        TunnelAddresses.keyLength(),
+                        keeper);
         upcalls = UpcallTap.open(config.upcallTap());
         settings = new SettingsEntry(maps.settings());
         standIn = new StandIn(config, devices, maps.neighbours());
@@ -124,24 +131,19 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
                                         neighbourPaths::update));
     }
 
-    /** The names of the devices for a UDP port, first of the one that has the port. */
-    public static List<String> deviceNames(int udpPort) {
-        return List.of(Devices.name(udpPort), Devices.plainName(udpPort));
-    }
-
     /**
      * Takes over what a predecessor has left in the kernel, or begins anew. The bridge and its TAP
      * must exist.
      *
      * @throws LinuxException if this kernel cannot do it, with the reason
      */
-    public static VxlanDatapath open(VxlanConfig config) {
+    public static VxlanDatapath open(VxlanConfig config, ProgramKeeper keeper) {
         Optional<DatapathMaps> adopted =
                 Devices.mapsLeft(config.bridge()).flatMap(DatapathMaps::adopt);
         if (adopted.isEmpty()) {
             Devices.removeAll(config.bridge());
         }
-        VxlanDatapath datapath = construct(config, adopted.orElseGet(DatapathMaps::create));
+        VxlanDatapath datapath = construct(config, adopted.orElseGet(DatapathMaps::create), keeper);
         try {
             datapath.prepare();
             LOG.log(
@@ -156,9 +158,10 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         }
     }
 
-    private static VxlanDatapath construct(VxlanConfig config, DatapathMaps maps) {
+    private static VxlanDatapath construct(
+            VxlanConfig config, DatapathMaps maps, ProgramKeeper keeper) {
         try {
-            return new VxlanDatapath(config, maps);
+            return new VxlanDatapath(config, maps, keeper);
         } catch (RuntimeException e) {
             maps.close();
             throw e;

@@ -1,6 +1,7 @@
 package weave.kernel.endpoint;
 
 import java.util.Set;
+import weave.kernel.attach.ProgramKeeper;
 import weave.linux.bpf.SkBuff;
 
 /** Loads the endpoint programs so that test runs can say which interface a frame arrived by. */
@@ -24,11 +25,20 @@ final class TestRuns {
     }
 
     static PolicyEnforcer open(int tableSize) {
-        return PolicyEnforcer.open("lo", Set.of(PolicyEnforcer.Stage.values()), tableSize, OFFSETS);
+        return PolicyEnforcer.open(
+                "lo",
+                Set.of(PolicyEnforcer.Stage.values()),
+                tableSize,
+                new ProgramKeeper(),
+                OFFSETS);
     }
 
     static PolicyEnforcer openWithoutPolicy() {
         return PolicyEnforcer.open(
-                "lo", Set.of(PolicyEnforcer.Stage.FLOWS), PolicyEnforcer.TABLE_SIZE, OFFSETS);
+                "lo",
+                Set.of(PolicyEnforcer.Stage.FLOWS),
+                PolicyEnforcer.TABLE_SIZE,
+                new ProgramKeeper(),
+                OFFSETS);
     }
 }

@@ -27,6 +27,7 @@ import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.FastHeartbeat;
 import weave.core.fastdp.VxlanLayout;
 import weave.core.udp.UdpAddress;
+import weave.kernel.attach.ProgramKeeper;
 import weave.linux.LinuxException;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
@@ -344,7 +345,9 @@ class VxlanDatapathTest extends OnVxlanHost {
         host.namespace.ip("link add tap7 type veth peer name tap8");
         host.call(() -> {
             try (VxlanDatapath other =
-                    VxlanDatapath.open(new VxlanConfig(9, "weave7", "tap7", "up7", 6884))) {
+                    VxlanDatapath.open(
+                            new VxlanConfig(9, "weave7", "tap7", "up7", 6884),
+                            new ProgramKeeper())) {
                 assertEquals(List.of("vxlan-6884"), other.status().devices());
             }
             // Two devices, and the bridge's TAP.
@@ -431,7 +434,8 @@ class VxlanDatapathTest extends OnVxlanHost {
         host.call(() -> {
             // Our own device is on that port, and has another daemon's filter.
             VxlanConfig taken = new VxlanConfig(9, "weave7", "box0", "up7", VxlanHost.PORT);
-            assertThrows(LinuxException.class, () -> VxlanDatapath.open(taken));
+            assertThrows(
+                    LinuxException.class, () -> VxlanDatapath.open(taken, new ProgramKeeper()));
             VxlanDatapath.remove("weave7");
             return null;
         });

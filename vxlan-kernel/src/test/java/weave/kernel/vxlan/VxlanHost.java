@@ -32,6 +32,7 @@ import weave.core.port.TapPort;
 import weave.core.tuning.Dscp;
 import weave.core.tuning.Tuning;
 import weave.core.udp.UdpAddress;
+import weave.kernel.attach.ProgramKeeper;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.Tcx;
 import weave.linux.call.CallState;
@@ -170,7 +171,8 @@ final class VxlanHost implements AutoCloseable {
                         PORT,
                         Dscp.AUTO,
                         routesDirectly,
-                        hasPassword));
+                        hasPassword),
+                new ProgramKeeper());
     }
 
     /** Opens the datapath, as a daemon does that starts. */

@@ -14,7 +14,7 @@ import weave.core.fastdp.VxlanLayout;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.vxlan.CaptureMirror;
-import weave.kernel.vxlan.VxlanDatapath;
+import weave.kernel.vxlan.VxlanNames;
 import weave.linux.LinuxException;
 import weave.linux.call.CallState;
 import weave.linux.call.Memory;
@@ -179,7 +179,7 @@ public final class CaptureSession implements AutoCloseable {
                 });
         names.clear();
         all.forEach(link -> names.put(link.index(), link.name()));
-        String vxlan = VxlanDatapath.deviceNames(port + VxlanLayout.PORT_OFFSET).getFirst();
+        String vxlan = VxlanNames.devices(port + VxlanLayout.PORT_OFFSET).getFirst();
         all.stream().filter(link -> link.name().equals(vxlan)).forEach(this::requestMirror);
         scannedNanos = System.nanoTime();
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import weave.core.fastdp.VxlanLayout;
 import weave.kernel.link.Link;
-import weave.kernel.vxlan.VxlanDatapath;
+import weave.kernel.vxlan.VxlanNames;
 import weave.tools.host.OdpNames;
 import weave.tools.host.OwnLinks;
 import weave.tools.host.WeaveBridge;
@@ -57,7 +57,7 @@ enum InterfaceRole {
         Map<Integer, InterfaceRole> roles = new HashMap<>();
         if (own != null) {
             boolean hasPair = isBridgePort(links, OdpNames.of(bridge).bridgeEnd(), own);
-            List<String> tunnels = VxlanDatapath.deviceNames(port + VxlanLayout.PORT_OFFSET);
+            List<String> tunnels = VxlanNames.devices(port + VxlanLayout.PORT_OFFSET);
             for (Link link : links) {
                 // The veth pair leads to Open vSwitch, whose tunnel would show the same frames.
                 boolean isTunnel =

@@ -15,7 +15,7 @@ import weave.core.fastdp.VxlanLayout;
 import weave.gossip.mesh.PeerSyntax;
 import weave.gossip.mesh.UnderlayRoutes;
 import weave.kernel.link.Links;
-import weave.kernel.vxlan.VxlanDatapath;
+import weave.kernel.vxlan.VxlanNames;
 
 /** Ports, and whether other hosts answer. */
 final class NetworkChecks {
@@ -66,7 +66,7 @@ final class NetworkChecks {
                     ? CheckLine.ok(subject, "free for UDP: this weaved has no fast datapath")
                     : CheckLine.ok(subject, "free for UDP, for the fast datapath");
         } catch (IOException e) {
-            if (isOurs || Links.isThere(VxlanDatapath.deviceNames(port).getFirst())) {
+            if (isOurs || Links.isThere(VxlanNames.devices(port).getFirst())) {
                 return CheckLine.ok(subject, "in use by the fast datapath");
             }
             return CheckLine.warn(

@@ -280,8 +280,20 @@ public final class Reasons {
     /** Fail: the cluster's {@code ClusterNetworkPolicy} objects cannot be read. */
     public static final String CLUSTER_POLICIES_UNREADABLE = "ClusterPoliciesUnreadable";
 
-    /** Warn: a container sent from an address that is not its own. */
+    /** Warn: a container or a guest of the bridge sent from an address that is not its own. */
     public static final String SOURCE_SPOOFED = "SourceSpoofed";
+
+    /**
+     * Warn: other software removed or preceded weaved's BPF programs, which are back in place.
+     * Exclude the named interfaces from that software.
+     */
+    public static final String PROGRAM_RESTORED = "ProgramRestored";
+
+    /**
+     * Fail: another BPF program or tc filter stays ahead of weaved's, or a qdisc leaves no room. It
+     * is a warning where policy is not affected. Remove it, or attach it behind weaved's.
+     */
+    public static final String PROGRAM_DISPLACED = "ProgramDisplaced";
 
     /** Warn: a pod that Weave Net attached is unidentified and blocked. Recreate it. */
     public static final String POD_UNIDENTIFIED = "PodUnidentified";
