@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import weave.linux.bpf.Bpf;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
 
@@ -73,17 +74,30 @@ class PolicyAfterNatIT {
             assertFalse(answers(open), "an open connection to a backend that is now forbidden");
         }
 
-        awaitAnswers(virtual(0, true));
-        awaitAnswers(virtual(1, true));
-        awaitAnswers(virtual(1, false));
-        for (int i = 2; i < backends.size(); i++) {
-            assertEquals(List.of(), answering(virtual(i, false)), "backend " + i);
-            assertEquals(List.of(), answering(virtual(i, true)), "masqueraded, backend " + i);
+        assertOnlyTheFirstTwoAnswer(backends.size(), "alone");
+        // The kernel overwrites a frame's tc_index when a later program accepts it.
+        for (boolean usesFilters : List.of(!Bpf.hasTcx(), true)) {
+            try (MonitoringAgent agent = new MonitoringAgent(host, usesFilters)) {
+                agent.attachBesideDaemon(false);
+                agent.awaitOvertaken(Host.SOON);
+                assertOnlyTheFirstTwoAnswer(backends.size(), "before filters: " + usesFilters);
+                Box.awaitReaches(host.namespace(), client.ip(), Host.SOON);
+            }
         }
         Await.until(
                 "the drops are attributed to the policy",
                 Host.SOON,
                 () -> host.get("/policy").contains("blocked by default/client"));
+    }
+
+    private void assertOnlyTheFirstTwoAnswer(int backends, String when) {
+        awaitAnswers(virtual(0, true));
+        awaitAnswers(virtual(1, true));
+        awaitAnswers(virtual(1, false));
+        for (int i = 2; i < backends; i++) {
+            assertEquals(List.of(), answering(virtual(i, false)), when + ", backend " + i);
+            assertEquals(List.of(), answering(virtual(i, true)), when + ", masqueraded " + i);
+        }
     }
 
     private void enableHairpin() {

@@ -85,6 +85,7 @@ final class BridgeExit {
                 .mul32(R2, HASH_SPREAD * pipeline.maps.tableSize() + 1)
                 .call(BPF_FUNC_set_hash);
         pipeline.setContext(SkBuff.TC_INDEX_OFFSET, tagValue(pipeline.maps));
+        TagBackup.save(pipeline);
         pipeline.asm.label(done);
     }
 

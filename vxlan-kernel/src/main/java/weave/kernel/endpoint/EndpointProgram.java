@@ -81,6 +81,10 @@ final class EndpointProgram {
     private void begin(int clock) {
         asm.mov(R6, R1);
         pipeline.readEtherType();
+        if (hook == ProgramHook.TO_CONTAINER && pipeline.hasPolicy && pipeline.knowsSockets) {
+            HostOrigin.tagAgain(pipeline, host, ProgramWriter.context(offsets.arrival()));
+        }
+        TagBackup.restore(pipeline, offsets);
         pipeline.copy(tag, ProgramWriter.context(offsets.tag()));
         BridgeExit.dropPreviousTag(pipeline, tag);
         if (hook == ProgramHook.BRIDGE_EXIT) {
@@ -230,6 +234,7 @@ final class EndpointProgram {
             asm.load(R1, pipeline.wire.get(ConnectionKey.IFINDEX)).mov(R2, 0);
             asm.call(BPF_FUNC_redirect_peer).exit();
         } else {
+            TagBackup.keepAtTcx(pipeline);
             asm.mov(R0, TC_ACT_UNSPEC).exit();
         }
         asm.label(pipeline.returnToBridge);

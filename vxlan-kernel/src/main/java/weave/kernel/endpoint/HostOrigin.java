@@ -9,6 +9,7 @@ import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R6;
 
+import java.util.List;
 import weave.core.frame.Ethernet;
 import weave.core.frame.Ipv4;
 import weave.core.frame.Ipv6;
@@ -36,6 +37,9 @@ final class HostOrigin {
     private static final int FAMILY_OFFSET = 4;
 
     private static final int IP = Ethernet.HEADER_LENGTH;
+
+    /** IPv4's "more fragments" bit and fragment offset. */
+    private static final int FRAGMENT_MASK = 0x3FFF;
 
     private HostOrigin() {}
 
@@ -73,6 +77,47 @@ final class HostOrigin {
         requireTcp(pipeline, done);
         pipeline.setContext(SkBuff.TC_INDEX_OFFSET, stackTag(pipeline.maps));
         asm.jump(done);
+    }
+
+    /**
+     * At a container's port, for a frame whose tag a tc filter at the bridge device may have
+     * erased. Without an arrival interface, only a fragment can have entered by another way. A
+     * flooded copy has no socket any more, and stays foreign.
+     */
+    static void tagAgain(Pipeline pipeline, HostIdentity host, Location arrival) {
+        Label done = new Label("origin tagged again");
+        Location tag = ProgramWriter.context(SkBuff.TC_INDEX_OFFSET);
+        pipeline.jumpIf(arrival, NOT_EQUAL, 0, done);
+        for (int intact :
+                List.of(
+                        socketTag(pipeline.maps),
+                        stackTag(pipeline.maps),
+                        BridgeExit.tagValue(pipeline.maps),
+                        PortHandover.DIRECT)) {
+            pipeline.jumpIf(tag, EQUAL, intact, done);
+        }
+        requireUnfragmented(pipeline, done);
+        requireOwnMac(pipeline, done);
+        tag(pipeline, host, arrival, done);
+        pipeline.asm.label(done);
+    }
+
+    /** In IPv6, any extension header may be followed by a fragment header. */
+    private static void requireUnfragmented(Pipeline pipeline, Label other) {
+        Label ipv6 = new Label("IPv6 next header");
+        Label whole = new Label("unfragmented");
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            Location field = pipeline.stack.allocate(Short.BYTES);
+            pipeline.jumpIfIpv6(ipv6);
+            pipeline.asm.mov(R2, IP + Ipv4.FRAGMENT_OFFSET);
+            pipeline.loadBytes(field, other);
+            pipeline.jumpIfSet(field, network16(FRAGMENT_MASK), other);
+            pipeline.asm.jump(whole).label(ipv6).mov(R2, IP + Ipv6.NEXT_HEADER_OFFSET);
+            Location next = field.slice(0, Byte.BYTES);
+            pipeline.loadBytes(next, other);
+            PacketParser.EXTENSIONS.forEach(type -> pipeline.jumpIf(next, EQUAL, type, other));
+        }
+        pipeline.asm.label(whole);
     }
 
     /** Loads the address family of the frame's socket into R1. */

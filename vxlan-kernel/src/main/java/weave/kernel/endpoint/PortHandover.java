@@ -8,7 +8,8 @@ import weave.linux.bpf.SkBuff;
  *
  * <p><b>From a container.</b> The endpoint program runs first and always writes {@link #VERDICT}. A
  * datapath that then sends the frame past the bridge sets {@code tc_index} to 0; otherwise the
- * endpoint programs would take it for a frame that has crossed the bridge.
+ * endpoint programs would take it for a frame that has crossed the bridge. It also clears a {@link
+ * #SAVED_TAG}.
  *
  * <p><b>To a container.</b> A datapath that delivers past the bridge sets {@link #PORT}, {@link
  * #BRIDGE_ENTRY} and {@code tc_index} = {@link #DIRECT}. It then tail-calls {@link
@@ -44,6 +45,11 @@ public final class PortHandover {
      * take it for the host's own. The low bits, which select a qdisc's band, are 0.
      */
     public static final int REINJECTED = 0x5756_0000;
+
+    /** The bits of {@code priority} that {@link #SAVED_TAG_MASK} selects, if it holds a tag. */
+    public static final int SAVED_TAG = 0x8000_0000;
+
+    public static final int SAVED_TAG_MASK = 0x8000_FFFF;
 
     private PortHandover() {}
 }

@@ -15,9 +15,11 @@ import static weave.linux.bpf.Register.R9;
 
 import weave.core.fastdp.VxlanLayout;
 import weave.core.frame.TrafficClass;
+import weave.kernel.endpoint.PortHandover;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfTunnelKey;
+import weave.linux.bpf.Label;
 import weave.linux.bpf.Register;
 import weave.linux.bpf.SkBuff;
 
@@ -119,7 +121,13 @@ final class Snippets {
 
     /** Clears the endpoint program's tag of a frame that is about to leave the host. Changes R1. */
     static void clearTag(BpfAssembler asm, Register context) {
-        asm.mov(R1, 0).store32(context, SkBuff.TC_INDEX_OFFSET, R1);
+        Label done = new Label("priority holds no tag");
+        asm.load32(R1, context, SkBuff.PRIORITY_OFFSET)
+                .and(R1, PortHandover.SAVED_TAG_MASK)
+                .jumpIf32(R1, NOT_EQUAL, PortHandover.SAVED_TAG, done)
+                .mov(R1, 0)
+                .store32(context, SkBuff.PRIORITY_OFFSET, R1);
+        asm.label(done).mov(R1, 0).store32(context, SkBuff.TC_INDEX_OFFSET, R1);
     }
 
     /**
