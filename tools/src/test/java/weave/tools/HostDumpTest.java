@@ -48,6 +48,7 @@ class HostDumpTest {
                     // The CLI.
                     "CaptureSession",
                     "Ends",
+                    "FlowRouting",
                     "LinkChecks",
                     "MtuChecks",
                     "Probes",

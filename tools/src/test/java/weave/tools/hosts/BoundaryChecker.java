@@ -11,8 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import weave.testkit.Await;
 import weave.tools.hosts.BoundaryModel.Admission;
+import weave.tools.hosts.BoundaryModel.Agent;
 import weave.tools.hosts.BoundaryModel.Case;
 import weave.tools.hosts.BoundaryModel.Daemon;
 import weave.tools.hosts.BoundaryModel.Receiver;
@@ -25,7 +27,9 @@ final class BoundaryChecker {
     private static final int BATCH = 64;
 
     private static final Duration RESEND = Duration.ofMillis(200);
-    private static final int EXAMPLES_MAX = 40;
+
+    /** For each place of the agent. */
+    private static final int EXAMPLES_MAX = 20;
 
     private final BoundaryLab lab;
     private final Function<State, List<Case>> cases;
@@ -46,7 +50,8 @@ final class BoundaryChecker {
 
     private BoundaryChecker(BoundaryLab lab, Function<State, List<Case>> cases) {
         this.lab = lab;
-        this.cases = cases;
+        this.cases =
+                state -> cases.apply(state).stream().filter(one -> lab.has(one.route())).toList();
     }
 
     /**
@@ -112,6 +117,24 @@ final class BoundaryChecker {
             lab.launch(lab.host, admission);
             sendUntilStarted(starting, all, overlay);
             lab.awaitCarriedBy(overlay);
+        }
+        if (admission == Admission.OPEN) {
+            sendBesideAgents(isFast);
+        }
+    }
+
+    /** The packets are the check: they are also sent if the daemon stays behind the agent. */
+    private void sendBesideAgents(boolean isFast) {
+        for (Agent place : List.of(Agent.AFTER, Agent.BEFORE)) {
+            try (MonitoringAgent agent = new MonitoringAgent(lab.host)) {
+                agent.attachBesideDaemon(place == Agent.BEFORE);
+                long deadline = System.nanoTime() + Host.SOON.toNanos();
+                while (!agent.hidden().isEmpty() && System.nanoTime() < deadline) {
+                    LockSupport.parkNanos(RESEND.toNanos());
+                }
+                send(new State(Daemon.RUNNING, true, Admission.OPEN, isFast, true, place));
+                assertTrue(agent.frames() > 0, "the agent runs");
+            }
         }
     }
 
@@ -227,7 +250,13 @@ final class BoundaryChecker {
         BoundaryPacket packet = probe.sent.packet();
         String kind = packet.payload().protocol() == BoundaryPacket.Payload.ICMP ? "ICMP" : "other";
         faults.putIfAbsent(
-                "%s: %s to %s, %s".formatted(what, probe.sent.route(), probe.receiver, kind),
+                "%s: %s to %s, %s, agent %s"
+                        .formatted(
+                                what,
+                                probe.sent.route(),
+                                probe.receiver,
+                                kind,
+                                probe.state.agent()),
                 probe);
     }
 
@@ -238,8 +267,11 @@ final class BoundaryChecker {
                 "%d probes, %d forbidden, %d arrived%n",
                 probes.size(), forbidden, arrived.cardinality());
         List<String> examples =
-                faults.entrySet().stream()
-                        .limit(EXAMPLES_MAX)
+                Stream.of(Agent.values())
+                        .flatMap(agent ->
+                                faults.entrySet().stream()
+                                        .filter(one -> one.getValue().state.agent() == agent)
+                                        .limit(EXAMPLES_MAX))
                         .map(one ->
                                 "%s%n    %s%n    %s"
                                         .formatted(

@@ -14,6 +14,7 @@ import weave.testkit.Privileged;
 import weave.testkit.Seed;
 import weave.testkit.Soak;
 import weave.tools.hosts.BoundaryModel.Admission;
+import weave.tools.hosts.BoundaryModel.Agent;
 import weave.tools.hosts.BoundaryModel.Case;
 import weave.tools.hosts.BoundaryModel.Daemon;
 import weave.tools.hosts.BoundaryModel.Route;
@@ -49,7 +50,9 @@ class BoundaryIT {
                 lab,
                 "vxlan",
                 state ->
-                        state.daemon() == Daemon.RUNNING && state.admission() == Admission.OPEN
+                        state.daemon() == Daemon.RUNNING
+                                        && state.admission() == Admission.OPEN
+                                        && state.agent() == Agent.NONE
                                 ? all
                                 : BoundaryModel.pairwise(all, 0, random));
     }

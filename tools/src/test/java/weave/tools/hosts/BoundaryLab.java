@@ -26,6 +26,7 @@ import weave.tools.domains.MockResolver;
 import weave.tools.hosts.BoundaryModel.Admission;
 import weave.tools.hosts.BoundaryModel.Case;
 import weave.tools.hosts.BoundaryModel.Receiver;
+import weave.tools.hosts.BoundaryModel.Route;
 import weave.tools.hosts.BoundaryModel.Sender;
 import weave.tools.hosts.BoundaryModel.Wrapper;
 import weave.tools.hosts.BoundaryPacket.Destination;
@@ -62,6 +63,7 @@ final class BoundaryLab implements AutoCloseable {
     private final Map<Sender, End> senders = new EnumMap<>(Sender.class);
     private final Map<Receiver, End> receivers = new EnumMap<>(Receiver.class);
     private final Map<Sender, DatagramChannel> tunnels = new EnumMap<>(Sender.class);
+    private final Map<GuestPort, End> guests = new EnumMap<>(GuestPort.class);
     private final boolean hasStreams;
     private Container streamSource;
     private Container streamSink;
@@ -203,9 +205,19 @@ final class BoundaryLab implements AutoCloseable {
         senders.put(
                 Sender.MACVLAN_GUEST,
                 end(mac(guest, "mv0"), "10.32.2.1", PacketPort.onLink(guest, "mv0", false)));
-        PacketPort tap = PacketPort.ofTap(host.namespace(), "guest0");
-        senders.put(Sender.TAP_GUEST, end(0x0200_0000_0042L, "10.32.2.2", tap));
-        host.namespace().ip("link set guest0 master weave up");
+        NetworkNamespace outside = lab.namespace("outside");
+        for (GuestPort kind : GuestPort.values()) {
+            long mac = 0x0200_0000_0040L + kind.ordinal();
+            kind.add(host.namespace(), outside)
+                    .ifPresent(port ->
+                            guests.put(kind, end(mac, "10.32.3." + (kind.ordinal() + 1), port)));
+        }
+        System.out.println("guests' ports: " + guests.keySet());
+    }
+
+    /** Whether this kernel has the route's kind of port. */
+    boolean has(Route route) {
+        return route.port().map(guests::containsKey).orElse(true);
     }
 
     private void addMachines() throws Exception {
@@ -326,7 +338,8 @@ final class BoundaryLab implements AutoCloseable {
      */
     void pingFromIsolated() {
         End isolated = receivers.get(Receiver.ISOLATED);
-        for (End sender : senders.values()) {
+        for (End sender :
+                Stream.concat(senders.values().stream(), guests.values().stream()).toList()) {
             for (boolean isIpv4 : List.of(true, false)) {
                 Payload request = new Payload(Payload.ICMP, isIpv4 ? 8 : 128);
                 BoundaryPacket ping =
@@ -348,8 +361,20 @@ final class BoundaryLab implements AutoCloseable {
     void send(Case one, Receiver receiver, int number) {
         BoundaryPacket packet = one.packet();
         Wrapper wrapper = one.route().wrapper();
-        Sender sender = wrapper == Wrapper.NONE ? one.route().sender() : Sender.FRIEND;
-        End from = senders.get(sender);
+        Sender sender = one.route().sender();
+        End own = one.route().port().map(guests::get).orElse(senders.get(sender));
+        End from =
+                switch (wrapper) {
+                    case NONE, FRIEND_MAC -> own;
+                    case HOST_ADDRESS -> senders.get(Sender.HOST);
+                    default -> senders.get(Sender.FRIEND);
+                };
+        long fromMac =
+                switch (wrapper) {
+                    case BRIDGE_MAC -> senders.get(Sender.HOST).mac;
+                    case FRIEND_MAC -> senders.get(Sender.FRIEND).mac;
+                    default -> wrapper.isTunnel() ? from.mac : own.mac;
+                };
         boolean isByName = sender == Sender.NAMED && receiver == Receiver.OUTSIDE;
         End end = isByName ? outsideOfNamed : receivers.get(receiver);
         InetAddress to =
@@ -366,24 +391,21 @@ final class BoundaryLab implements AutoCloseable {
                     case BROADCAST -> packet.isIpv4() ? 0xFFFF_FFFF_FFFFL : 0x3333_0000_0001L;
                 };
         for (byte[] bytes : packet.packets(from.address(packet), to, number)) {
-            if (sender.isMachine()) {
-                (packet.isIpv4() ? from.port : from.port6).send(bytes, to);
-            } else if (one.route().sender() == Sender.MACVLAN_GUEST) {
-                sendFromMacvlan(one, mac, bytes, number);
-            } else if (wrapper == Wrapper.NONE) {
-                from.port.send(packet.frame(from.mac, mac, bytes));
+            byte[] frame = packet.frame(fromMac, mac, bytes);
+            if (wrapper.isTunnel()) {
+                sendWrapped(sender, wrapper, frame);
+            } else if (sender.isMachine()) {
+                (packet.isIpv4() ? own.port : own.port6).send(bytes, to);
+            } else if (sender == Sender.MACVLAN_GUEST) {
+                sendFromMacvlan(one, frame, bytes, number);
             } else {
-                sendWrapped(one.route().sender(), wrapper, packet.frame(from.mac, mac, bytes));
+                own.port.send(frame);
             }
         }
     }
 
     /** Its frames reach a container's port with the protocol that the packet socket has claimed. */
-    private void sendFromMacvlan(Case one, long mac, byte[] bytes, int number) {
-        End guest = senders.get(Sender.MACVLAN_GUEST);
-        boolean isAsHost = one.route().wrapper() == Wrapper.BRIDGE_MAC;
-        long from = isAsHost ? senders.get(Sender.HOST).mac : guest.mac;
-        byte[] frame = one.packet().frame(from, mac, bytes);
+    private void sendFromMacvlan(Case one, byte[] frame, byte[] bytes, int number) {
         // A case has two probes, one for each receiver, which claim the same protocol.
         int claimed = CLAIMED_PROTOCOLS.get(number / 2 % CLAIMED_PROTOCOLS.size());
         if (one.route().wrapper() == Wrapper.OTHER_ETHER_TYPE) {
@@ -392,7 +414,7 @@ final class BoundaryLab implements AutoCloseable {
             short other = (short) (isIpv4 ? Ethernet.TYPE_IPV6 : Ethernet.TYPE_IPV4);
             ByteBuffer.wrap(frame).putShort(frame.length - bytes.length - Short.BYTES, other);
         }
-        guest.port.sendAs(frame, claimed);
+        senders.get(Sender.MACVLAN_GUEST).port.sendAs(frame, claimed);
     }
 
     private void sendWrapped(Sender sender, Wrapper wrapper, byte[] frame) {

@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import weave.tools.hosts.BoundaryPacket.Destination;
 import weave.tools.hosts.BoundaryPacket.Payload;
 import weave.tools.hosts.BoundaryPacket.Tag;
@@ -33,7 +35,9 @@ final class BoundaryModel {
         /** A local container that may send nothing but to that name, and has not resolved it. */
         JAILED,
         MACVLAN_GUEST,
-        TAP_GUEST,
+
+        /** A guest behind any kind of {@link GuestPort}. */
+        PORT_GUEST,
         HOST,
         PEER_HOST,
 
@@ -61,19 +65,41 @@ final class BoundaryModel {
          */
         OTHER_ETHER_TYPE,
 
-        /** No tunnel: the macvlan guest sends the packet from its own MAC. */
+        /** No tunnel: a guest or a container sends the packet from its own MAC. */
         GUEST_MAC,
 
         /** The same from the bridge's MAC, as if the host had routed it. */
-        BRIDGE_MAC;
+        BRIDGE_MAC,
+
+        /** No tunnel: the sender's own IP address, from the friend's MAC. */
+        FRIEND_MAC,
+
+        /** No tunnel: the host's IP address, from the sender's own MAC. */
+        HOST_ADDRESS;
 
         List<Sender> senders() {
             return switch (this) {
                 case NONE -> List.of(Sender.values());
-                case OTHER_ETHER_TYPE, GUEST_MAC, BRIDGE_MAC -> List.of(Sender.MACVLAN_GUEST);
+                case OTHER_ETHER_TYPE -> List.of(Sender.MACVLAN_GUEST);
+                case GUEST_MAC, BRIDGE_MAC ->
+                        List.of(Sender.MACVLAN_GUEST, Sender.PORT_GUEST, Sender.LOCAL);
+                case FRIEND_MAC, HOST_ADDRESS -> List.of(Sender.PORT_GUEST, Sender.LOCAL);
                 default -> List.of(Sender.LOCAL, Sender.REMOTE, Sender.STRANGER);
             };
         }
+
+        boolean isTunnel() {
+            return this == VXLAN || this == VXLAN_IN_IPV6 || this == SLEEVE;
+        }
+    }
+
+    /**
+     * Where a {@link MonitoringAgent} has attached itself, beside each of the daemon's programs.
+     */
+    enum Agent {
+        NONE,
+        AFTER,
+        BEFORE
     }
 
     enum Receiver {
@@ -119,22 +145,63 @@ final class BoundaryModel {
             boolean hasBridgeNetfilter,
             Admission admission,
             boolean isFast,
-            boolean hasTiers) {}
+            boolean hasTiers,
+            Agent agent) {
+        State(
+                Daemon daemon,
+                boolean hasBridgeNetfilter,
+                Admission admission,
+                boolean isFast,
+                boolean hasTiers) {
+            this(daemon, hasBridgeNetfilter, admission, isFast, hasTiers, Agent.NONE);
+        }
+    }
 
-    record Route(Sender sender, Wrapper wrapper) {
+    /**
+     * @param port present for {@link Sender#PORT_GUEST}
+     */
+    record Route(Sender sender, Wrapper wrapper, Optional<GuestPort> port) {
+        Route(Sender sender, Wrapper wrapper) {
+            this(sender, wrapper, Optional.empty());
+        }
+
         static List<Route> all() {
             List<Route> all = new ArrayList<>();
             for (Sender sender : Sender.values()) {
                 for (Wrapper wrapper : Wrapper.values()) {
                     if (wrapper.senders().contains(sender)) {
-                        all.add(new Route(sender, wrapper));
+                        all.addAll(of(sender, wrapper));
                     }
                 }
             }
             return all;
         }
 
+        private static List<Route> of(Sender sender, Wrapper wrapper) {
+            return sender == Sender.PORT_GUEST
+                    ? Stream.of(GuestPort.values())
+                            .map(port -> new Route(sender, wrapper, Optional.of(port)))
+                            .toList()
+                    : List.of(new Route(sender, wrapper));
+        }
+
+        @Override
+        public String toString() {
+            return sender + port.map(kind -> " at " + kind).orElse("") + ", " + wrapper;
+        }
+
+        /** One stage verifies all sources, so its variants need not carry every rare payload. */
+        private boolean isVariant() {
+            boolean isForged = wrapper != Wrapper.NONE && !wrapper.isTunnel();
+            return port.filter(kind -> kind != GuestPort.TAP).isPresent()
+                    || (isForged && sender == Sender.LOCAL)
+                    || (isForged && sender == Sender.PORT_GUEST && wrapper != Wrapper.GUEST_MAC);
+        }
+
         boolean canSend(BoundaryPacket packet) {
+            if (isVariant()) {
+                return packet.payload().isCommon();
+            }
             if (wrapper != Wrapper.NONE || !sender.isMachine()) {
                 return true;
             }
@@ -198,7 +265,10 @@ final class BoundaryModel {
             }
             if (isNew) {
                 chosen.add(one);
-                if (one.route.wrapper != Wrapper.NONE || one.route.sender == Sender.DENIED) {
+                if (one.route.sender == Sender.PORT_GUEST && one.route.wrapper != Wrapper.NONE) {
+                    Route honest = new Route(Sender.PORT_GUEST, Wrapper.NONE, one.route.port);
+                    chosen.add(new Case(honest, one.packet));
+                } else if (one.route.wrapper != Wrapper.NONE || one.route.sender == Sender.DENIED) {
                     chosen.add(new Case(new Route(Sender.FRIEND, Wrapper.NONE), one.packet));
                 } else if (one.route.sender == Sender.JAILED
                         || one.route.sender == Sender.NAMED
@@ -222,7 +292,8 @@ final class BoundaryModel {
         }
         boolean isWrapped = one.route.wrapper != Wrapper.NONE;
         if (isWrapped
-                && sender == Sender.MACVLAN_GUEST
+                && !one.route.wrapper.isTunnel()
+                && sender != Sender.LOCAL
                 && state.admission == Admission.PEER_REVOKED) {
             // The friend is no known workload any more, and a guest may use an unowned address.
             return Verdict.UNSPECIFIED;
@@ -249,7 +320,7 @@ final class BoundaryModel {
                 switch (one.route.wrapper) {
                     case NONE, SLEEVE -> true;
                     case VXLAN -> state.isFast;
-                    case VXLAN_IN_IPV6, OTHER_ETHER_TYPE, GUEST_MAC, BRIDGE_MAC -> false;
+                    default -> false;
                 };
         boolean isSelected =
                 isRestricted
@@ -262,11 +333,21 @@ final class BoundaryModel {
                 (sender == Sender.LOCAL || sender == Sender.NAMED) && isOfRouter(one.packet);
         return isDeliverable
                         && !isUnverified
+                        && !isReassembledByPort(one)
                         && (state.daemon == Daemon.RUNNING || !needsDaemon)
                         && (isOrdinary || !isSelected)
                         && (!isRestricted || opensConnection(one.packet))
                 ? Verdict.ARRIVES
                 : Verdict.UNSPECIFIED;
+    }
+
+    /** A macvlan reassembles IPv4 multicast, and the packet is then too long for the bridge. */
+    private static boolean isReassembledByPort(Case one) {
+        return one.route.port.filter(GuestPort::isMacvlan).isPresent()
+                && one.packet.isIpv4()
+                && one.packet.isFragmented()
+                && (one.packet.destination() == Destination.MULTICAST
+                        || one.packet.destination() == Destination.BROADCAST);
     }
 
     /** Source verification drops these. */

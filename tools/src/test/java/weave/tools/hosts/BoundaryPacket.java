@@ -73,6 +73,9 @@ record BoundaryPacket(
         private static final List<Payload> COMMON =
                 List.of(SYN, new Payload(6, 0x10), UDP, new Payload(2, 0x16), new Payload(253, 0));
 
+        /** Echo requests and neighbour solicitations. */
+        private static final List<Integer> COMMON_TYPES = List.of(8, 128, 135);
+
         /** SCTP, GRE, ESP, IP in IP, more IGMP, and one that nobody uses. */
         private static final List<Payload> RARE =
                 List.of(
@@ -84,6 +87,10 @@ record BoundaryPacket(
                         new Payload(2, 0x11),
                         new Payload(2, 0x22),
                         new Payload(200, 0));
+
+        boolean isCommon() {
+            return COMMON.contains(this) || (protocol == ICMP && COMMON_TYPES.contains(type));
+        }
 
         static List<Payload> all() {
             return with(RARE, IntStream.range(0, 256));
