@@ -25,6 +25,8 @@ import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
+import weave.linux.bpf.BpfMap;
+import weave.linux.bpf.BpfProgram;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
@@ -242,6 +244,12 @@ class SourceVerificationIT {
                 () -> "the guest is reported: " + one.get("/status"),
                 Host.SOON,
                 () -> one.get("/status").contains("a macvlan guest of the bridge"));
+        // A container's frames carry this priority, and are not verified at the bridge device.
+        String rule =
+                "add table netdev t; add chain netdev t c { type filter hook egress device ethwe"
+                        + " priority 0; }; add rule netdev t c meta priority set %x:0";
+        guest.namespace().run("nft", rule.formatted(containerTag())).orFail();
+        assertFalse(forgesArp(guest, OWNERLESS, VICTIM));
         one.kill();
         assertFalse(forgesIp(guest, VICTIM));
         assertTrue(arrives(guest, "ethwe", OWNERLESS));
@@ -316,6 +324,25 @@ class SourceVerificationIT {
                                 return entry.replace(":", "").contains(mac);
                             }));
         }
+    }
+
+    /** It is derived from the id of the connection table. */
+    private int containerTag() {
+        AttachedProgram attached =
+                AttachedProgram.list(one).stream()
+                        .filter(program -> program.name().equals("weave_policy_o"))
+                        .findFirst()
+                        .orElseThrow();
+        try (BpfProgram program = BpfProgram.ofId(attached.id())) {
+            for (int id : program.description().mapIds()) {
+                try (BpfMap map = BpfMap.ofId(id)) {
+                    if (map.description().name().equals("wp_connections")) {
+                        return 0x8000 | (id & 0x7FFF);
+                    }
+                }
+            }
+        }
+        throw new AssertionError("no connection table");
     }
 
     private void awaitDropped(Box from, String source) {
