@@ -74,7 +74,7 @@ final class ProgramFaults {
         group(faults, fault -> fault.obstacle().isEmpty()).forEach(this::addRepair);
         Map<Cause, Set<String>> now = group(faults, fault -> fault.obstacle().isPresent());
         now.forEach((cause, links) -> {
-            // An agent that reloads its program has another id at each check.
+            // A nameless program has another id each time that its agent reloads it.
             if (!persistent.containsValue(links)) {
                 LOG.log(Level.WARNING, failure(cause, links).message());
             }

@@ -21,6 +21,7 @@ import weave.linux.LinuxException;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
 import weave.tools.daemon.report.Report;
 import weave.tools.datapath.EndpointService;
 import weave.tools.host.SwitchPorts;
@@ -303,13 +304,21 @@ public final class PolicyService implements Service, WorkloadListener {
                 routes,
                 control::state,
                 learnedNames(),
-                () -> PolicyStatus.of(control.state(), control.trouble()) + dropped(),
+                () -> PolicyStatus.of(control.state(), control.trouble()) + displaced() + dropped(),
                 drops.stream());
     }
 
     @Override
     public void addPages(Routes routes) {
         PolicyRoutes.addExplain(routes, control::state, learnedNames());
+    }
+
+    private String displaced() {
+        return endpoints.findings().stream()
+                .filter(one -> one.reason().equals(Reasons.PROGRAM_DISPLACED))
+                .filter(one -> one.severity() == Finding.Severity.FAIL)
+                .map(one -> "  " + one.message() + "\n")
+                .collect(Collectors.joining());
     }
 
     private String dropped() {

@@ -24,7 +24,7 @@ public record SourceRules(boolean isStrict, List<Pattern> exemptions, List<Patte
     static final String PORT_PREFIX = "port:";
 
     private static final Pattern ITEM = Pattern.compile("([a-z0-9*-]+/)?[A-Za-z0-9_.*-]+");
-    private static final Pattern PORT_ITEM = Pattern.compile(PORT_PREFIX + "[^\\s/:]+");
+    private static final Pattern PORT_ITEM = Pattern.compile(PORT_PREFIX + "[^\\s/:]{1,15}");
 
     /**
      * @param lists comma-separated items with {@code *} as a wildcard: {@code namespace/name},

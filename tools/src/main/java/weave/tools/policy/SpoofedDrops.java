@@ -70,8 +70,10 @@ final class SpoofedDrops {
     }
 
     private static String portRemedy(String port) {
-        return "if it leads to a router or a LAN, add %s=%s%s; otherwise inspect the guest"
-                .formatted(SourceRules.EXEMPT_FLAG, SourceRules.PORT_PREFIX, port);
+        String flag = SourceRules.EXEMPT_FLAG + "=" + SourceRules.PORT_PREFIX + port;
+        return "inspect the guest; if the port leads to a router or a LAN, restart weaved with "
+                + flag
+                + "; everything behind it can then use any address";
     }
 
     /** The kernel records only the IP address, also if another field was the reason. */

@@ -58,7 +58,7 @@ class ProgramRepairIT {
         AttachedProgram target = programs(host, TO_CONTAINER).getLast();
         try (MonitoringAgent agent = new MonitoringAgent(host)) {
             agent.attach(target.link(), target.hook(), true);
-            awaitCheck(host, "which BPF program agent .* had taken; policy may have lapsed");
+            awaitCheck(host, "which BPF program agent.* had taken; policy may have lapsed");
             Await.until(
                     "the daemon gives up",
                     Duration.ofMinutes(1),
@@ -69,8 +69,9 @@ class ProgramRepairIT {
                         }
                         return host.get("/report").contains("ProgramDisplaced");
                     });
-            awaitCheck(host, "BPF program agent .* runs before .* on " + target.link().name());
+            awaitCheck(host, "BPF program agent.* runs before .* on " + target.link().name());
             assertEquals(1, host.weave("check").exit());
+            assertTrue(host.get("/policy").contains("policy may not be enforced"));
 
             // The remedy.
             agent.attachments().forEach(one -> one.detach(host));

@@ -54,6 +54,7 @@ class PolicyArgumentsTest {
                 "--strict-sources=perhaps",
                 "--source-exempt=a/b/c",
                 "--source-exempt=port:",
+                "--source-exempt=port:longer-than-any-link",
                 "--source-exempt=port:a/b",
                 "--source-exempt=app=router"
             })

@@ -40,8 +40,7 @@ record Occupant(int programId, Optional<Filter> filter) {
     /** For an operator. The kernel restricts a program's name to letters, digits, _ and a dot. */
     String describe() {
         String name = programName();
-        String program =
-                "BPF program " + (name.isEmpty() ? "" : name + " ") + "(id " + programId + ")";
+        String program = "BPF program " + (name.isEmpty() ? "with id " + programId : name);
         return filter.map(one ->
                         (programId == 0 ? one.kind() + " filter" : program)
                                 + " at tc priority "

@@ -8,8 +8,8 @@ import weave.kernel.tc.Hook;
  *
  * @param link the link's name
  * @param isMissing whether the program was not attached; otherwise it was preceded
- * @param other the other program at that hook, such as "BPF program agent (id 7)"; empty if a
- *     missing program has no successor
+ * @param other the other program at that hook, such as "BPF program agent"; empty if a missing
+ *     program has no successor
  * @param obstacle why the fault persists; empty if it is repaired
  */
 public record ProgramFault(

@@ -264,7 +264,7 @@ class ProgramKeeperTest {
             assertEquals(i == MoveLimit.BURST, check().getFirst().obstacle().isPresent());
         }
         ProgramFault fault = check().getFirst();
-        assertEquals(Optional.of("BPF program agent (id " + agent.id() + ")"), fault.other());
+        assertEquals(Optional.of("BPF program agent"), fault.other());
         assertEquals(Optional.of("it keeps taking the first place"), fault.obstacle());
 
         now += MoveLimit.REFILL.toNanos();

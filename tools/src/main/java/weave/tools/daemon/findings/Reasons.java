@@ -131,7 +131,7 @@ public final class Reasons {
     public static final String FIREWALL_NOT_CONFIGURED = "FirewallNotConfigured";
 
     /**
-     * Warn or fail: a routing rule or route, such as a VPN's, takes the host's replies from
+     * Warn or fail: a routing rule or route, such as a VPN's, diverts the host's replies to
      * containers; a warning if it covers only unused addresses. Run the printed commands.
      */
     public static final String ROUTING_BLOCKS_CONTAINERS = "RoutingBlocksContainers";
@@ -280,7 +280,10 @@ public final class Reasons {
     /** Fail: the cluster's {@code ClusterNetworkPolicy} objects cannot be read. */
     public static final String CLUSTER_POLICIES_UNREADABLE = "ClusterPoliciesUnreadable";
 
-    /** Warn: a container or a guest of the bridge sent from an address that is not its own. */
+    /**
+     * Warn: a container or a guest of the bridge sent from an address that is not its own. Exempt
+     * it if it is a router: see docs/security.md.
+     */
     public static final String SOURCE_SPOOFED = "SourceSpoofed";
 
     /**
