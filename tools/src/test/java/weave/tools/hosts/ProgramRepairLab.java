@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.tools.hosts.BoundaryPacket.Destination;
@@ -33,16 +34,6 @@ final class ProgramRepairLab implements AutoCloseable {
     private static final BoundaryPacket DATAGRAM =
             new BoundaryPacket(
                     true, Destination.UNICAST, false, Tag.NONE, Options.NONE, 64, Payload.UDP);
-    private static final String POLICY =
-            """
-            apiVersion: networking.k8s.io/v1
-            kind: NetworkPolicy
-            metadata: {name: victim}
-            spec:
-              podSelector: {subnets: [%s/32]}
-              ingress: [{from: [{ipBlock: {cidr: %2$s/32}}]}]
-              egress: [{to: [{ipBlock: {cidr: %2$s/32}}]}]
-            """;
 
     final Host host;
 
@@ -76,7 +67,7 @@ final class ProgramRepairLab implements AutoCloseable {
         List<Container> containers =
                 List.of(lab.attached(host), lab.attached(peer), lab.attached(peer));
         containers.forEach(one -> containers.getFirst().awaitReaches(one, Host.SOON));
-        Files.writeString(file, POLICY.formatted(containers.get(0).ip(), containers.get(1).ip()));
+        Files.writeString(file, policy(containers.get(0).ip(), containers.get(1).ip()));
         containers.get(2).awaitCutOffFrom(containers.get(0), Host.SOON);
         host.weave("expose", "--without-masquerade", HOST_ADDRESS + "/12").orFail();
         victim = end(containers.get(0));
@@ -95,6 +86,19 @@ final class ProgramRepairLab implements AutoCloseable {
                                 == 2);
         healthy = labels();
         assertVerdicts("at the start");
+    }
+
+    private static String policy(String victim, String friend) {
+        return """
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: victim}
+        spec:
+          podSelector: {subnets: [%s/32]}
+          ingress: [{from: [{ipBlock: {cidr: %2$s/32}}]}]
+          egress: [{to: [{ipBlock: {cidr: %2$s/32}}]}]
+        """
+                .formatted(victim, friend);
     }
 
     private static End end(Container container) throws Exception {
@@ -188,8 +192,9 @@ final class ProgramRepairLab implements AutoCloseable {
 
     /** Each forbidden packet precedes an allowed one to the same host. */
     private void assertVerdicts(String when) {
-        int forbidden = probes++;
-        List<Integer> allowed = List.of(probes++, probes++, probes++, probes++, probes++);
+        int forbidden = probes;
+        List<Integer> allowed = IntStream.rangeClosed(probes + 1, probes + 5).boxed().toList();
+        probes = allowed.getLast() + 1;
         Set<Integer> arrived = new HashSet<>();
         Await.until(
                 () -> "%s, want probes %s, got %s".formatted(when, allowed, arrived),
