@@ -92,7 +92,7 @@ final class OutboundProgram {
         jumpIfCarried(loadNextHop(asm.label("remote"), maps), maps, "carried");
         tap.assembleCall(asm, R6);
         daemon.whileAlive(asm, R6, LifeSign.TO_SLEEVE);
-        send(count(asm.label("carried"), maps), maps, keyLength);
+        send(count(Snippets.clearSavedTag(asm.label("carried"), R6), maps), maps, keyLength);
         tap.assembleCall(asm, R6);
         tap.assembleCall(asm.jump("bridge").label("moved"), R6);
         daemon.whileAlive(asm, R6, LifeSign.TO_SLEEVE);

@@ -121,13 +121,18 @@ final class Snippets {
 
     /** Clears the endpoint program's tag of a frame that is about to leave the host. Changes R1. */
     static void clearTag(BpfAssembler asm, Register context) {
+        asm.mov(R1, 0).store32(context, SkBuff.TC_INDEX_OFFSET, R1);
+    }
+
+    /** The same for its backup, which a frame has only at its sender's port. Changes R1. */
+    static BpfAssembler clearSavedTag(BpfAssembler asm, Register context) {
         Label done = new Label("priority holds no tag");
         asm.load32(R1, context, SkBuff.PRIORITY_OFFSET)
                 .and(R1, PortHandover.SAVED_TAG_MASK)
                 .jumpIf32(R1, NOT_EQUAL, PortHandover.SAVED_TAG, done)
                 .mov(R1, 0)
                 .store32(context, SkBuff.PRIORITY_OFFSET, R1);
-        asm.label(done).mov(R1, 0).store32(context, SkBuff.TC_INDEX_OFFSET, R1);
+        return asm.label(done);
     }
 
     /**

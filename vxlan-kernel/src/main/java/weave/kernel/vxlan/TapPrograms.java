@@ -37,7 +37,7 @@ final class TapPrograms {
         asm.jumpIf(R7, EQUAL, TapBypass.BEHIND_TAP, "tap")
                 .jumpIf(R8, NOT_EQUAL, DatapathMaps.LOCAL_GUARDED, "pass");
         PortDelivery.fromContainer(asm, guard, "pass");
-        Snippets.clearTag(asm.label("tap"), R6);
+        Snippets.clearTag(Snippets.clearSavedTag(asm.label("tap"), R6), R6);
         asm.mov(R1, R9).mov(R2, 0).call(BPF_FUNC_redirect).exit();
         return pass(asm);
     }
