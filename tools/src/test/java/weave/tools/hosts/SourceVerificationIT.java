@@ -247,8 +247,8 @@ class SourceVerificationIT {
         // A container's frames carry this priority, and are not verified at the bridge device.
         String rule =
                 "add table netdev t; add chain netdev t c { type filter hook egress device ethwe"
-                        + " priority 0; }; add rule netdev t c meta priority set %x:0";
-        guest.namespace().run("nft", rule.formatted(containerTag())).orFail();
+                        + " priority 0; }; add rule netdev t c meta priority set ";
+        guest.namespace().run("nft", rule + Integer.toHexString(containerTag()) + ":0").orFail();
         assertFalse(forgesArp(guest, OWNERLESS, VICTIM));
         one.kill();
         assertFalse(forgesIp(guest, VICTIM));
