@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import weave.core.fastdp.FastMtu;
 import weave.core.sleeve.SleeveLayout;
+import weave.tools.support.ShellWord;
 
 /** Derives advice on MTUs and weaved's flags, which only the operator changes. */
 final class FlagAdvisor {
@@ -91,7 +92,7 @@ final class FlagAdvisor {
                                     .distinct()
                                     .map(name ->
                                             "ip link set dev %s mtu %d"
-                                                    .formatted(Setting.quote(name), JUMBO_MTU))
+                                                    .formatted(ShellWord.of(name), JUMBO_MTU))
                                     .toList(),
                             List.of(),
                             List.of(),

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import weave.tools.support.FileTrouble;
+import weave.tools.support.ShellWord;
 
 /**
  * A runtime value of the host that can be read and written.
@@ -121,15 +122,11 @@ public record Setting(Kind kind, String device, String key) {
     /** The shell command that does the same as {@link #write}. */
     String command(HostAccess host, String value) {
         if (kind == Kind.SYSCTL) {
-            return "sysctl -w " + key + "=" + quote(value);
+            return "sysctl -w " + key + "=" + ShellWord.of(value);
         }
         return ethtool(value).isEmpty()
-                ? "echo " + quote(value) + " > " + quote(path(host).orElse(key))
-                : ethtool(value).stream().map(Setting::quote).collect(Collectors.joining(" "));
-    }
-
-    static String quote(String word) {
-        return word.matches("[\\w.,:/@=+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+                ? "echo " + ShellWord.of(value) + " > " + ShellWord.of(path(host).orElse(key))
+                : ethtool(value).stream().map(ShellWord::of).collect(Collectors.joining(" "));
     }
 
     /** Whether drivers restart the NIC for it. Some do for offloads, such as e1000e and bnxt. */
