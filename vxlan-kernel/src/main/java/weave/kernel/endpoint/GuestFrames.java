@@ -3,9 +3,7 @@ package weave.kernel.endpoint;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R2;
 
-import weave.kernel.endpoint.PolicyLayouts.Scalar;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
@@ -27,8 +25,7 @@ final class GuestFrames {
         BpfAssembler asm = pipeline.asm;
         Label guest = new Label("frame of a guest");
         Label foreign = new Label("no socket of this namespace");
-        asm.loadMapValue(R2, pipeline.maps.of(Table.BRIDGE), 0).load(R2, Scalar.VALUE.at(R2));
-        asm.load(R1, ProgramWriter.context(SkBuff.IFINDEX_OFFSET)).jumpIf(R1, NOT_EQUAL, R2, other);
+        pipeline.jumpUnlessAtBridgeDevice(other);
         Location tag = ProgramWriter.context(SkBuff.TC_INDEX_OFFSET);
         pipeline.jumpIf(tag, EQUAL, HostOrigin.socketTag(pipeline.maps), other);
         if (host.namespaceCookie().isPresent()) {

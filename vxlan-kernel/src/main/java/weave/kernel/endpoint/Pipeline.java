@@ -11,6 +11,7 @@ import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R9;
 
 import weave.core.frame.Ethernet;
+import weave.kernel.endpoint.PolicyLayouts.Scalar;
 import weave.kernel.endpoint.PolicyLayouts.State;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
@@ -199,6 +200,12 @@ final class Pipeline extends ProgramWriter {
 
     void jumpIfClear(Location bits, int mask, Label target) {
         asm.load(R1, bits).and(R1, mask).jumpIf(R1, EQUAL, 0, target);
+    }
+
+    /** Jumps unless the program runs at the bridge device. Needs policy; changes R1 and R2. */
+    void jumpUnlessAtBridgeDevice(Label target) {
+        asm.loadMapValue(R2, maps.of(Table.BRIDGE), 0).load(R2, Scalar.VALUE.at(R2));
+        asm.load(R1, context(SkBuff.IFINDEX_OFFSET)).jumpIf(R1, NOT_EQUAL, R2, target);
     }
 
     void jumpIfIpv6(Label target) {

@@ -3,9 +3,7 @@ package weave.kernel.endpoint;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R2;
 
-import weave.kernel.endpoint.PolicyLayouts.Scalar;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
 import weave.linux.bpf.SkBuff;
@@ -56,11 +54,7 @@ final class TagBackup {
         Location tag = ProgramWriter.context(offsets.tag());
         pipeline.jumpIf(PRIORITY, NOT_EQUAL, value << Short.SIZE, done);
         if (pipeline.hook == ProgramHook.BRIDGE_EXIT) {
-            pipeline.asm
-                    .loadMapValue(R2, pipeline.maps.of(Table.BRIDGE), 0)
-                    .load(R2, Scalar.VALUE.at(R2))
-                    .load(R1, ProgramWriter.context(SkBuff.IFINDEX_OFFSET))
-                    .jumpIf(R1, NOT_EQUAL, R2, atPort);
+            pipeline.jumpUnlessAtBridgeDevice(atPort);
             // After DNAT a container's frame can enter by the bridge device, and goes on to a port.
             // Without an arrival interface, the priority is the choice of some socket.
             Label bridged = new Label("enters the bridge again");
