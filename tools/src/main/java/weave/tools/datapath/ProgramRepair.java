@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import weave.kernel.attach.ProgramFault;
 import weave.kernel.attach.ProgramKeeper;
-import weave.linux.bpf.Bpf;
 import weave.tools.host.monitor.HostMonitor;
 import weave.tools.support.task.Task;
 
@@ -26,7 +25,6 @@ final class ProgramRepair {
     private final ProgramFaults faults;
     private final Runnable onRepair;
     private final Duration interval;
-    private final boolean hasTcx = Bpf.hasTcx();
     private final AtomicBoolean haveFiltersChanged = new AtomicBoolean();
     private final Task task;
 
@@ -66,7 +64,7 @@ final class ProgramRepair {
         if (found.stream().anyMatch(fault -> fault.obstacle().isEmpty())) {
             onRepair.run();
         }
-        if (!found.isEmpty() || (hasTcx && keeper.hasPrograms())) {
+        if (!found.isEmpty() || (keeper.hasTcx() && keeper.hasPrograms())) {
             task.triggerAfter(interval);
         }
     }

@@ -5,7 +5,7 @@ import weave.kernel.tc.Filter;
 import weave.linux.bpf.BpfProgram;
 
 /**
- * A program or filter at a hook, whoever attached it.
+ * A program or filter at a hook, of this daemon or of another process.
  *
  * @param programId 0 for a filter without an eBPF program
  * @param filter empty for a program at TCX

@@ -66,7 +66,7 @@ public final class ProgramKeeper {
         this.nanoTime = nanoTime;
     }
 
-    boolean hasTcx() {
+    public boolean hasTcx() {
         return hasTcx;
     }
 
