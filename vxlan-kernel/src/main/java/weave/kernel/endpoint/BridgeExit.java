@@ -172,7 +172,7 @@ final class BridgeExit {
         pipeline.setBits(Connection.FLAGS.at(R9), Connection.BRIDGED);
         pipeline.copy(pipeline.wire.get(ConnectionKey.IFINDEX), origin.get(ConnectionKey.IFINDEX));
         pipeline.copy(pipeline.peer, pipeline.destination());
-        asm.store(pipeline.dropReason, DropCounter.EGRESS).jump(pipeline.deny).label(done);
+        asm.store(pipeline.dropReason, Counters.DropKey.EGRESS).jump(pipeline.deny).label(done);
     }
 
     /** Untranslated UDP may leave the bridge again: conntrack has no state that could go stale. */

@@ -3,7 +3,6 @@ package weave.kernel.endpoint;
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
-import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
@@ -12,14 +11,19 @@ import static weave.linux.bpf.Register.R9;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import weave.linux.bpf.BpfAssembler;
+import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.Field;
 import weave.linux.bpf.Label;
-import weave.linux.bpf.Location;
-import weave.linux.bpf.Register;
 import weave.linux.bpf.Struct;
 
 /** An entry of the connection table. */
 final class Connection {
+    /** The default size of the table; the only one of earlier releases. */
+    static final int ENTRIES = 1 << 18;
+
+    /** One half is for local initiators by port, the other for remote ones by address. */
+    static final int ACCOUNTS = 1 << 16;
+
     static final Struct LAYOUT = new Struct();
 
     /**
@@ -164,6 +168,13 @@ final class Connection {
                 && (sent & received & FIN) == 0;
     }
 
+    static int countOpen(BpfMap table) {
+        int now = Clock.now();
+        int[] open = {0};
+        table.forEach((_, entry) -> open[0] += isOpen(entry, now) ? 1 : 0);
+        return open[0];
+    }
+
     /** Jumps if the entry in R9 has seen a RST, or a FIN from both ends. Changes R1 to R3. */
     static void jumpIfClosed(BpfAssembler asm, Label closed) {
         asm.load(R1, SENT.at(R9)).load(R2, RECEIVED.at(R9));
@@ -195,31 +206,6 @@ final class Connection {
     static void jumpIfAnswered(BpfAssembler asm, Label answered) {
         asm.load(R1, SENT.at(R9)).load(R2, RECEIVED.at(R9));
         asm.and(R1, R2).jumpIf(R1, ANY_BIT_OF, DATAGRAM, answered);
-    }
-
-    /** The result is signed: another CPU may have seen a later tick. Changes R2. */
-    static void loadIdleTicks(Pipeline pipeline, Register ticks) {
-        pipeline.asm.load(ticks, pipeline.now).load(R2, LAST_SEEN.at(R9)).sub32(ticks, R2);
-    }
-
-    /** Tests whether the translation of an entry leads to the addresses and ports of a key. */
-    static void jumpUnlessItNames(Pipeline pipeline, Register entry, Location key, Label other) {
-        Location translation = TRANSLATION.at(entry);
-        pipeline.jumpIfDifferent(
-                translation.get(Translation.OTHER_ADDRESS),
-                key.get(ConnectionKey.OTHER_ADDRESS),
-                other);
-        pipeline.jumpIfDifferent(
-                translation.get(Translation.PORTS), key.get(ConnectionKey.PORTS), other);
-    }
-
-    /**
-     * Copies the {@link #STATE} of the connection in R9 to its second entry in R0, unless that now
-     * belongs to another connection.
-     */
-    static void mirrorState(Pipeline pipeline, Label foreign) {
-        jumpUnlessItNames(pipeline, R0, pipeline.key, foreign);
-        STATE.forEach(field -> pipeline.copy(field.at(R0), field.at(R9)));
     }
 
     /** Jumps unless both ends of the entry in R9 have sent an ACK. Changes R1 and R2. */

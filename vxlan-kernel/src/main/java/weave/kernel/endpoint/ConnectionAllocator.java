@@ -50,8 +50,6 @@ import weave.linux.bpf.StackAllocator;
  * <p>No lock is needed: the CPU whose deletion of an entry succeeds owns that entry's slot.
  */
 final class ConnectionAllocator {
-    /** One half is for local initiators by port, the other for remote ones by address. */
-    static final int ACCOUNTS = 1 << 16;
 
     private static final int SAMPLES = 32;
 
@@ -61,7 +59,7 @@ final class ConnectionAllocator {
     /** The sampled range halves after every four samples. */
     private static final int SAMPLES_PER_RANGE_BITS = 2;
 
-    private static final int REMOTE_ACCOUNTS = ACCOUNTS / 2;
+    private static final int REMOTE_ACCOUNTS = Connection.ACCOUNTS / 2;
 
     /** Scores of victims. Below them, an entry's score is the load of its initiator. */
     private static final int JUST_CLOSED = 1 << 28;
@@ -275,7 +273,7 @@ final class ConnectionAllocator {
         Label finished = new Label("finished exchange");
         Label byLoad = new Label("score by the initiator");
         Label scored = new Label("scored");
-        Connection.loadIdleTicks(pipeline, R4);
+        ConnectionState.loadIdleTicks(pipeline, R4);
         Connection.jumpIfClosed(asm, closed);
         Connection.jumpIfEstablished(asm, next);
         jumpIfFinished(finished);
@@ -311,14 +309,14 @@ final class ConnectionAllocator {
     private void recordEviction() {
         Label finished = new Label("evict a finished exchange");
         Label done = new Label("eviction recorded");
-        Connection.loadIdleTicks(pipeline, R4);
+        ConnectionState.loadIdleTicks(pipeline, R4);
         jumpIfFinished(finished);
-        Overflow.count(pipeline, Overflow.EVICTED_PENDING);
+        Overflow.count(pipeline, Counters.Pressure.EVICTED_PENDING);
         pipeline.jumpIf(ConnectionKey.PROTOCOL.at(R7), NOT_EQUAL, PacketParser.UDP, done);
         pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.BRIDGED, done);
         Overflow.markEvicted(pipeline, ConnectionKey.IFINDEX.at(R7));
         asm.jump(done).label(finished);
-        Overflow.count(pipeline, Overflow.EVICTED_FINISHED);
+        Overflow.count(pipeline, Counters.Pressure.EVICTED_FINISHED);
         asm.label(done);
     }
 }

@@ -63,11 +63,6 @@ final class ConnectionCensus {
         });
     }
 
-    /** The entries that are neither closed nor expired. */
-    static int entries(BpfMap table) {
-        return of(table, () -> {}).entries;
-    }
-
     private void add(MemorySegment key, MemorySegment entry) {
         if (!Connection.isOpen(entry, now)) {
             return;

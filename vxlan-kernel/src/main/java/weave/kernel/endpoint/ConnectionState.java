@@ -15,6 +15,7 @@ import static weave.linux.bpf.Register.R9;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
+import weave.linux.bpf.Register;
 
 /** The stage that follows a connection's state, and derives from it when the entry expires. */
 final class ConnectionState {
@@ -137,5 +138,33 @@ final class ConnectionState {
         pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.BRIDGED, found);
         Connection.jumpIfEither(asm, Connection.STREAM | Connection.REPEATED, found);
         asm.mov(R8, Connection.EXCHANGE_TIMEOUT).label(found);
+    }
+
+    /** The result is signed: another CPU may have seen a later tick. Changes R2. */
+    static void loadIdleTicks(Pipeline pipeline, Register ticks) {
+        pipeline.asm
+                .load(ticks, pipeline.now)
+                .load(R2, Connection.LAST_SEEN.at(R9))
+                .sub32(ticks, R2);
+    }
+
+    /** Tests whether the translation of an entry leads to the addresses and ports of a key. */
+    static void jumpUnlessItNames(Pipeline pipeline, Register entry, Location key, Label other) {
+        Location translation = Connection.TRANSLATION.at(entry);
+        pipeline.jumpIfDifferent(
+                translation.get(Translation.OTHER_ADDRESS),
+                key.get(ConnectionKey.OTHER_ADDRESS),
+                other);
+        pipeline.jumpIfDifferent(
+                translation.get(Translation.PORTS), key.get(ConnectionKey.PORTS), other);
+    }
+
+    /**
+     * Copies the {@link Connection#STATE} of the connection in R9 to its second entry in R0, unless
+     * that now belongs to another connection.
+     */
+    static void mirrorState(Pipeline pipeline, Label foreign) {
+        jumpUnlessItNames(pipeline, R0, pipeline.key, foreign);
+        Connection.STATE.forEach(field -> pipeline.copy(field.at(R0), field.at(R9)));
     }
 }

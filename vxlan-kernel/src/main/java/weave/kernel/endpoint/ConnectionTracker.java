@@ -276,7 +276,7 @@ final class ConnectionTracker {
         if (pipeline.isOutbound && pipeline.hasPolicy) {
             Label done = new Label("verdict is final");
             // The side is set only if the container is isolated.
-            pipeline.jumpIf(pipeline.side, EQUAL, PolicyCheck.UNKNOWN_SUBJECT, done);
+            pipeline.jumpIf(pipeline.side, EQUAL, PolicyLayouts.UNKNOWN_SUBJECT, done);
             PolicyCheck.findFrontend(pipeline, pipeline.peer, done);
             pipeline.setBits(pipeline.flags, Connection.PROVISIONAL | Connection.BRIDGED);
             asm.label(done);

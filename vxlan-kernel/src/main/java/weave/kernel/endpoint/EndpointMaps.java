@@ -47,7 +47,7 @@ final class EndpointMaps implements AutoCloseable {
             predecessor.forEach(id -> opened.adopt(BpfMap.ofId(id)));
             opened.openConnectionTable(tableSize);
             if (opened.has(Table.FLOWS)
-                    && (!hasPolicy || !LegacyFlows.hasLive(opened.of(Table.FLOWS)))) {
+                    && (!hasPolicy || !LegacyFlow.hasLive(opened.of(Table.FLOWS)))) {
                 opened.discard(Table.FLOWS);
             }
             for (Table table : hasPolicy ? WITH_POLICY : WITHOUT_POLICY) {
@@ -69,7 +69,7 @@ final class EndpointMaps implements AutoCloseable {
     /** A table keeps its size if a smaller one would have no room for its connections. */
     private void openConnectionTable(int size) {
         if (maps.keySet().containsAll(CONNECTION_TABLE)) {
-            if (tableSize() == size || !TableMigration.fits(of(Table.CONNECTIONS), size)) {
+            if (tableSize() == size || !fits(of(Table.CONNECTIONS), size)) {
                 return;
             }
             previousTable = Optional.of(maps.remove(Table.CONNECTIONS));
@@ -77,6 +77,12 @@ final class EndpointMaps implements AutoCloseable {
         CONNECTION_TABLE.forEach(this::discard);
         maps.put(Table.CONNECTIONS, Table.CONNECTIONS.create(size));
         maps.put(Table.SLOTS, Table.SLOTS.create(size));
+    }
+
+    /** Whether a table of this size has room for the connections of another, and for new ones. */
+    private static boolean fits(BpfMap previous, int size) {
+        return size >= previous.description().entriesMax()
+                || Connection.countOpen(previous) <= size / 2;
     }
 
     private void openFlowTable(boolean hasPolicy, boolean countsFlows) {

@@ -109,7 +109,7 @@ final class EndpointProgram {
         }
         if (pipeline.isOutbound) {
             asm.store(pipeline.opener, Connection.OPENED_BY_CONTAINER)
-                    .store(pipeline.dropReason, DropCounter.EGRESS);
+                    .store(pipeline.dropReason, Counters.DropKey.EGRESS);
         } else {
             classifyArrival();
         }

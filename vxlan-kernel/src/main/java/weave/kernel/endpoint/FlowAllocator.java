@@ -14,6 +14,7 @@ import java.util.List;
 import weave.kernel.endpoint.FlowLayouts.CountKey;
 import weave.kernel.endpoint.FlowLayouts.Counts;
 import weave.kernel.endpoint.FlowLayouts.Quota;
+import weave.kernel.endpoint.PolicyLayouts.Scalar;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
@@ -24,7 +25,6 @@ import weave.linux.bpf.StackAllocator;
  * packets are summed in one entry for the peer, and then in one for the container's port.
  */
 final class FlowAllocator {
-    static final int ENTRIES = 1 << 14;
 
     /** In one interval, for one container, direction and peer. */
     static final int PER_PEER = 64;
@@ -34,20 +34,6 @@ final class FlowAllocator {
 
     /** The same once the table is half full. */
     private static final int PER_PORT_WHEN_SCARCE = 128;
-
-    /**
-     * Peers and ports each have this many, apart, so that a sweep of peers resets no port's quota.
-     */
-    private static final int HASHED_QUOTAS = 1 << 14;
-
-    private static final int TABLE_QUOTA = 2 * HASHED_QUOTAS;
-
-    /**
-     * The index of the {@link Quota} that counts the packets without an entry; it is never reset.
-     */
-    static final int LOST_PACKETS = TABLE_QUOTA + 1;
-
-    static final int QUOTAS = LOST_PACKETS + 1;
 
     private final Pipeline pipeline;
     private final BpfAssembler asm;
@@ -108,12 +94,12 @@ final class FlowAllocator {
         Label within = new Label("within the port's quota");
         Label beyond = new Label("beyond the port's quota");
         hashPort();
-        findHashedQuota(HASHED_QUOTAS);
+        findHashedQuota(FlowLayouts.HASHED_QUOTAS);
         asm.mov(R8, R0);
         pipeline.jumpIf(Quota.USED.at(R8), LESS, PER_PORT_WHEN_SCARCE, within);
         asm.jumpIf32(R1, GREATER_OR_EQUAL, PER_PORT, beyond);
         findTableQuota();
-        pipeline.jumpIf(Quota.USED.at(R0), LESS, ENTRIES / 2, within);
+        pipeline.jumpIf(Quota.USED.at(R0), LESS, FlowLayouts.ENTRIES / 2, within);
         asm.label(beyond);
         pipeline.clear(key.get(CountKey.PEER));
         widen(CountKey.MANY_PORTS | CountKey.MANY_PEERS);
@@ -149,21 +135,21 @@ final class FlowAllocator {
     /** Owners whose hashes collide reset each other's quota, so neither is limited by the other. */
     private void findHashedQuota(int first) {
         asm.mov(R1, R2)
-                .shiftRight32(R1, Integer.numberOfLeadingZeros(HASHED_QUOTAS - 1))
+                .shiftRight32(R1, Integer.numberOfLeadingZeros(FlowLayouts.HASHED_QUOTAS - 1))
                 .add(R1, first)
                 .store(index, R1);
         findQuota();
     }
 
     private void findTableQuota() {
-        asm.mov(R2, 0).store(index, TABLE_QUOTA);
+        asm.mov(R2, 0).store(index, FlowLayouts.TABLE_QUOTA);
         findQuota();
     }
 
     /** R2 is the owner's hash; R0 then points to its quota in this interval. */
     private void findQuota() {
         Label current = new Label("quota is current");
-        FlowTable.loadInterval(pipeline);
+        loadInterval(pipeline);
         asm.xor(R2, R1).store(tag, R2);
         pipeline.lookUp(Table.FLOW_QUOTAS, index, lost);
         asm.load(R1, tag).load(R2, Quota.TAG.at(R0)).jumpIf32(R1, EQUAL, R2, current);
@@ -178,9 +164,16 @@ final class FlowAllocator {
         Label done = new Label("lost packet counted");
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location index = pipeline.stack.allocate(Integer.BYTES);
-            pipeline.asm.store(index, LOST_PACKETS);
+            pipeline.asm.store(index, FlowLayouts.LOST_PACKETS);
             pipeline.lookUp(Table.FLOW_QUOTAS, index, done);
         }
         pipeline.asm.mov(R1, 1).atomicAdd32(R0, Quota.USED.offset(), R1).label(done);
+    }
+
+    /** R1 is then the number of the current interval. */
+    static void loadInterval(Pipeline pipeline) {
+        pipeline.asm
+                .loadMapValue(R1, pipeline.maps.of(Table.FLOW_CLOCK), 0)
+                .load(R1, Scalar.VALUE.at(R1));
     }
 }

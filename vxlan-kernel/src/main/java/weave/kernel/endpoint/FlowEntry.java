@@ -51,7 +51,7 @@ final class FlowEntry implements AutoCloseable {
         asm.load(R1, Connection.FLOW_STATE.at(R9))
                 .and(R1, CountKey.MASQUERADED)
                 .store(key.get(CountKey.FLAGS), R1);
-        FlowTable.loadInterval(pipeline);
+        FlowAllocator.loadInterval(pipeline);
         asm.store(key.get(CountKey.INTERVAL), R1);
         guessServer(connection);
         setFrontend(connection);

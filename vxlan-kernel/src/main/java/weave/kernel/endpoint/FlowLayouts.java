@@ -5,6 +5,23 @@ import weave.linux.bpf.Struct;
 
 /** The keys and values of the maps that count flows. */
 final class FlowLayouts {
+    /** The size of {@link Table#FLOW_COUNTS}. */
+    static final int ENTRIES = 1 << 14;
+
+    /**
+     * Peers and ports each have this many, apart, so that a sweep of peers resets no port's quota.
+     */
+    static final int HASHED_QUOTAS = 1 << 14;
+
+    static final int TABLE_QUOTA = 2 * HASHED_QUOTAS;
+
+    /**
+     * The index of the {@link Quota} that counts the packets without an entry; it is never reset.
+     */
+    static final int LOST_PACKETS = TABLE_QUOTA + 1;
+
+    static final int QUOTAS = LOST_PACKETS + 1;
+
     private FlowLayouts() {}
 
     /**
@@ -88,5 +105,26 @@ final class FlowLayouts {
         static final Field EXPIRES = LAYOUT.u32();
 
         private Denial() {}
+    }
+
+    /** One CPU's counters for a busy flow. */
+    static final class Cached {
+        /** For each bank and direction. */
+        static final int SLOTS = 64;
+
+        static final int BANK = 2 * SLOTS;
+        static final int ENTRIES = 2 * BANK;
+
+        static final Struct LAYOUT = new Struct();
+        static final Field PACKETS = LAYOUT.u64();
+        static final Field BYTES = LAYOUT.u64();
+        static final Field KEY = LAYOUT.bytes(CountKey.LAYOUT.size());
+
+        static {
+            // The kernel rounds each CPU's value up to eight bytes.
+            var _ = LAYOUT.u32();
+        }
+
+        private Cached() {}
     }
 }

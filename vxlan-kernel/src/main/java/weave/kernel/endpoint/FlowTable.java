@@ -1,7 +1,7 @@
 package weave.kernel.endpoint;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static weave.linux.bpf.Register.R1;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import weave.kernel.endpoint.FlowLayouts.Cached;
 import weave.kernel.endpoint.FlowLayouts.CountKey;
 import weave.kernel.endpoint.FlowLayouts.Counts;
 import weave.kernel.endpoint.FlowLayouts.Quota;
@@ -41,13 +43,6 @@ final class FlowTable {
         this.maps = maps;
         this.counts = maps.of(Table.FLOW_COUNTS);
         this.reportedLost = lostPackets();
-    }
-
-    /** R1 is then the number of the current interval. */
-    static void loadInterval(Pipeline pipeline) {
-        pipeline.asm
-                .loadMapValue(R1, pipeline.maps.of(Table.FLOW_CLOCK), 0)
-                .load(R1, Scalar.VALUE.at(R1));
     }
 
     /** Ends the interval, and returns its flows. */
@@ -92,7 +87,7 @@ final class FlowTable {
         });
         MapEntries.remove(
                 counts, taken.keySet(), (to, key) -> to.copyFrom(MemorySegment.ofBuffer(key)));
-        FlowCache.drain(
+        drainCache(
                 maps.of(Table.FLOW_CACHE),
                 interval,
                 (key, cached) ->
@@ -119,8 +114,7 @@ final class FlowTable {
 
     private int lostPackets() {
         return (int)
-                Quota.USED.get(
-                        MapEntries.at(maps.of(Table.FLOW_QUOTAS), FlowAllocator.LOST_PACKETS));
+                Quota.USED.get(MapEntries.at(maps.of(Table.FLOW_QUOTAS), FlowLayouts.LOST_PACKETS));
     }
 
     private static FlowSample sample(MemorySegment key, MemorySegment value) {
@@ -160,5 +154,37 @@ final class FlowTable {
                 Counts.LATE_ANSWERS.get(value),
                 Counts.PACKETS.get(value),
                 Counts.BYTES.get(value));
+    }
+
+    /**
+     * Empties the bank that the current interval does not use.
+     *
+     * @param sink gets each {@link CountKey} with its {@link Counts}, valid during the call
+     */
+    private static void drainCache(
+            BpfMap cache, byte current, BiConsumer<MemorySegment, MemorySegment> sink) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment index = arena.allocate(JAVA_INT);
+            MemorySegment perCpu = arena.allocate(cache.valueLength(), Long.BYTES);
+            MemorySegment counts = arena.allocate(Counts.LAYOUT.size(), Long.BYTES);
+            for (int slot = 0; slot < Cached.BANK; slot++) {
+                index.set(JAVA_INT, 0, (~current & 1) * Cached.BANK + slot);
+                cache.lookup(index, perCpu);
+                boolean isUsed = false;
+                for (long offset = 0; offset < perCpu.byteSize(); offset += Cached.LAYOUT.size()) {
+                    MemorySegment entry = perCpu.asSlice(offset, Cached.LAYOUT.size());
+                    isUsed |= CountKey.IFINDEX.get(Cached.KEY.slice(entry)) != 0;
+                    if (Cached.PACKETS.get(entry) != 0) {
+                        Counts.PACKETS.set(counts, Cached.PACKETS.get(entry));
+                        Counts.BYTES.set(counts, Cached.BYTES.get(entry));
+                        Counts.HAS_SENT.set(counts, slot >= Cached.SLOTS ? 1 : 0);
+                        sink.accept(Cached.KEY.slice(entry), counts);
+                    }
+                }
+                if (isUsed) {
+                    cache.update(index, perCpu.fill((byte) 0));
+                }
+            }
+        }
     }
 }

@@ -9,40 +9,18 @@ import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R7;
 
-import java.util.IntSummaryStatistics;
 import weave.linux.bpf.BpfAssembler;
-import weave.linux.bpf.BpfMap;
-import weave.linux.bpf.Field;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
 import weave.linux.bpf.StackAllocator;
-import weave.linux.bpf.Struct;
 
 /**
- * The flow table of versions that did not track TCP state. After an upgrade the programs consult it
- * for packets without a connection, so that they know who opened an established connection. It is
- * never written, and is released at the first start after its entries have expired.
+ * The stage that consults the table of {@link LegacyFlow}s after an upgrade, for packets without a
+ * connection, so that they know who opened an established connection. The table is never written,
+ * and is released at the first start after its entries have expired.
  */
 final class LegacyFlows {
-    static final Struct LAYOUT = new Struct();
-    static final Field GENERATION = LAYOUT.u32();
-
-    /** In ticks of {@link Clock}. */
-    static final Field SEEN = LAYOUT.u32();
-
-    static final Field OPENER = LAYOUT.u32();
-
-    /** 1 if the first packet was seen, as {@link Connection#BEGUN}. */
-    static final Field BEGUN = LAYOUT.u32();
-
     private LegacyFlows() {}
-
-    static boolean hasLive(BpfMap flows) {
-        int oldest = Clock.now() - Connection.KEEPALIVE_TIMEOUT;
-        IntSummaryStatistics seen = new IntSummaryStatistics();
-        flows.forEach((_, value) -> seen.accept((int) SEEN.get(value)));
-        return seen.getMax() >= oldest;
-    }
 
     /**
      * Jumps with the pipeline's opener, server port and flags set, if the table has the packet's
@@ -64,7 +42,8 @@ final class LegacyFlows {
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location serverPort = pipeline.stack.allocate(Short.BYTES);
             pipeline.copy(serverPort, pipeline.wire.get(ConnectionKey.OTHER_PORT));
-            pipeline.jumpIf(OPENER.at(R7), EQUAL, Connection.OPENED_BY_CONTAINER, portFound);
+            pipeline.jumpIf(
+                    LegacyFlow.OPENER.at(R7), EQUAL, Connection.OPENED_BY_CONTAINER, portFound);
             pipeline.copy(serverPort, pipeline.wire.get(ConnectionKey.OWN_PORT));
             asm.label(portFound);
             Location ifindex = pipeline.wire.get(ConnectionKey.IFINDEX);
@@ -73,16 +52,16 @@ final class LegacyFlows {
                     new PolicyCheck.Query(
                             PolicyCheck.Query.Occasion.UNTRACKED,
                             ifindex,
-                            OPENER.at(R7),
+                            LegacyFlow.OPENER.at(R7),
                             pipeline.peer,
                             serverPort),
                     denied);
             pipeline.copy(pipeline.serverPort, serverPort);
         }
-        asm.load(R1, OPENER.at(R7)).store(pipeline.opener, R1);
-        asm.load(R1, BEGUN.at(R7)).and(R1, Connection.BEGUN).or(R1, Connection.BRIDGED);
+        asm.load(R1, LegacyFlow.OPENER.at(R7)).store(pipeline.opener, R1);
+        asm.load(R1, LegacyFlow.BEGUN.at(R7)).and(R1, Connection.BEGUN).or(R1, Connection.BRIDGED);
         asm.store(pipeline.flags, R1).jump(adopted).label(denied);
-        pipeline.jumpIf(BEGUN.at(R7), NOT_EQUAL, 0, pipeline.deny);
+        pipeline.jumpIf(LegacyFlow.BEGUN.at(R7), NOT_EQUAL, 0, pipeline.deny);
         asm.label(unknown);
     }
 
@@ -94,7 +73,7 @@ final class LegacyFlows {
                 .jumpIf32(R1, EQUAL, PacketParser.SCTP, timeoutFound)
                 .mov(R3, Connection.DATAGRAM_TIMEOUT)
                 .label(timeoutFound)
-                .load(R1, SEEN.at(R7))
+                .load(R1, LegacyFlow.SEEN.at(R7))
                 .add32(R1, R3)
                 .load(R2, pipeline.now)
                 .jumpIf32(R1, LESS, R2, expired);

@@ -1,8 +1,5 @@
 package weave.kernel.endpoint;
 
-import static weave.linux.bpf.Register.R0;
-import static weave.linux.bpf.Register.R9;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,9 +8,6 @@ import weave.core.policy.AddressPrefix;
 import weave.kernel.endpoint.SourceTable.OwnerKey;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.Field;
-import weave.linux.bpf.Label;
-import weave.linux.bpf.Location;
-import weave.linux.bpf.StackAllocator;
 import weave.linux.bpf.Struct;
 
 /**
@@ -24,7 +18,7 @@ final class MacTable {
     /** The value; its key is an {@link OwnerKey}. */
     static final Struct LAYOUT = new Struct();
 
-    private static final Field MAC = LAYOUT.bytes(Ethernet.MAC_LENGTH);
+    static final Field MAC = LAYOUT.bytes(Ethernet.MAC_LENGTH);
 
     private final EndpointMaps maps;
 
@@ -52,22 +46,5 @@ final class MacTable {
                 SourceTable::ownerKey,
                 (value, one) -> Addresses.setMac(MAC, value, wanted.get(one)));
         changed.forEach(one -> written.put(one, wanted.get(one)));
-    }
-
-    /** Updates the MAC of the alias in R9, once in each tick, if its backend's address has one. */
-    static void refresh(Pipeline pipeline) {
-        Label stale = new Label("first packet in this tick");
-        Label done = new Label("MAC refreshed");
-        Location translation = Connection.TRANSLATION.at(R9);
-        pipeline.jumpIfDifferent(Connection.LAST_SEEN.at(R9), pipeline.now, stale);
-        pipeline.asm.jump(done).label(stale);
-        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
-            Location key = pipeline.stack.allocate(OwnerKey.LAYOUT);
-            pipeline.asm.store(key.get(OwnerKey.PREFIX_BITS), AddressPrefix.LENGTH_MAX);
-            pipeline.copy(key.get(OwnerKey.ADDRESS), translation.get(Translation.OTHER_ADDRESS));
-            pipeline.lookUp(Table.MACS, key, done);
-        }
-        pipeline.copy(translation.get(Translation.MAC), MAC.at(R0));
-        pipeline.asm.label(done);
     }
 }

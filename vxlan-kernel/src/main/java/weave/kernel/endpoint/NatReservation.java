@@ -67,7 +67,7 @@ final class NatReservation {
         for (Field field : Connection.STATE) {
             pipeline.jumpIfDifferent(field.at(R9), field.at(R8), store);
         }
-        Connection.jumpUnlessItNames(pipeline, R9, origin, store);
+        ConnectionState.jumpUnlessItNames(pipeline, R9, origin, store);
         asm.jump(done).label(taken);
         yieldIfInUse(store, done);
         asm.label(store);
@@ -92,7 +92,7 @@ final class NatReservation {
         pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.BRIDGED, unused);
         Connection.jumpIfEstablished(asm, collision);
         Connection.jumpIfAnswered(asm, unused);
-        Connection.loadIdleTicks(pipeline, R1);
+        ConnectionState.loadIdleTicks(pipeline, R1);
         asm.jumpIf32(R1, SIGNED_GREATER_OR_EQUAL, Connection.IDLE_TICKS, unused)
                 .label(collision)
                 .store(
@@ -126,7 +126,7 @@ final class NatReservation {
             pipeline.lookUp(Table.CONNECTIONS, key, done);
         }
         pipeline.jumpIfClear(Connection.FLAGS.at(R0), Connection.RESERVED, done);
-        Connection.mirrorState(pipeline, done);
+        ConnectionState.mirrorState(pipeline, done);
         pipeline.asm.label(done);
     }
 }

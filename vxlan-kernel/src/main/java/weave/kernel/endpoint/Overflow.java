@@ -9,47 +9,23 @@ import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 
-import java.lang.foreign.MemorySegment;
+import weave.kernel.endpoint.Counters.Marks;
+import weave.kernel.endpoint.Counters.Pressure;
 import weave.kernel.endpoint.PolicyLayouts.Subject;
 import weave.linux.bpf.BpfAssembler;
-import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.Field;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
 import weave.linux.bpf.StackAllocator;
-import weave.linux.bpf.Struct;
 
 /**
- * What the programs do when the connection table has no room, and the reader of their counters.
+ * What the programs do when the connection table has no room.
  *
  * <p>A connection without an entry is left to netfilter, and the programs then do not know that
  * conntrack follows it. So they mark its container's port, and until the mark expires, whatever has
  * no entry at that port crosses the bridge.
  */
 final class Overflow {
-    /** The counters. */
-    static final Struct LAYOUT = new Struct();
-
-    static final Field EVICTED_FINISHED = LAYOUT.u64();
-    static final Field EVICTED_PENDING = LAYOUT.u64();
-    private static final Field UNTRACKED = LAYOUT.u64();
-    private static final Field REFUSED = LAYOUT.u64();
-
-    /** Ports whose indexes differ by a multiple of this share their marks. */
-    static final int PORTS = 1 << 12;
-
-    /** When a port's marks expire, in ticks of {@link Clock}. */
-    static final class Marks {
-        static final Struct LAYOUT = new Struct();
-
-        /** A connection got no entry. */
-        static final Field UNTRACKED = LAYOUT.u32();
-
-        /** A UDP exchange has lost its entry, and its replies may still need netfilter's NAT. */
-        static final Field EVICTED = LAYOUT.u32();
-
-        private Marks() {}
-    }
 
     private Overflow() {}
 
@@ -58,15 +34,6 @@ final class Overflow {
                 .loadMapValue(R2, pipeline.maps.of(Table.PRESSURE), 0)
                 .mov(R1, 1)
                 .atomicAdd64(R2, counter.offset(), R1);
-    }
-
-    static TablePressure read(BpfMap counters) {
-        MemorySegment all = MapEntries.first(counters);
-        return new TablePressure(
-                EVICTED_FINISHED.get(all),
-                EVICTED_PENDING.get(all),
-                UNTRACKED.get(all),
-                REFUSED.get(all));
     }
 
     static void markEvicted(Pipeline pipeline, Location port) {
@@ -86,7 +53,7 @@ final class Overflow {
     private static void findMarks(Pipeline pipeline, Location port, Label missing) {
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location index = pipeline.stack.allocate(Integer.BYTES);
-            pipeline.asm.load(R1, port).and(R1, PORTS - 1).store(index, R1);
+            pipeline.asm.load(R1, port).and(R1, Marks.PORTS - 1).store(index, R1);
             pipeline.lookUp(Table.OVERFLOWS, index, missing);
         }
     }
@@ -131,10 +98,10 @@ final class Overflow {
         }
         requireStateless(pipeline, refused);
         markUntracked(pipeline, pipeline.wire.get(ConnectionKey.IFINDEX));
-        count(pipeline, UNTRACKED);
+        count(pipeline, Pressure.UNTRACKED);
         pipeline.returnIfPossible();
         asm.jump(pipeline.accept).label(refused);
-        count(pipeline, REFUSED);
+        count(pipeline, Pressure.REFUSED);
         asm.jump(pipeline.drop);
     }
 

@@ -98,7 +98,7 @@ final class Pipeline extends ProgramWriter {
     /** The type of an ICMP or IGMP message. */
     final Location icmpType = stack.allocate(Byte.BYTES);
 
-    /** Why the packet is dropped, as {@link DropCounter.Key#REASON}. */
+    /** Why the packet is dropped, as {@link Counters.DropKey#REASON}. */
     final Location dropReason = stack.allocate(Byte.BYTES);
 
     /** All of the above. */
@@ -244,5 +244,17 @@ final class Pipeline extends ProgramWriter {
         if (!isOutbound) {
             jumpIf(bridgeEntry, NOT_EQUAL, 0, returnToBridge);
         }
+    }
+
+    /** Jumps if the {@code Lease} has been over for {@code graceTicks}. Changes R1 and R2. */
+    void jumpIfLeaseExpired(int graceTicks, Label expired) {
+        Label valid = new Label("lease valid");
+        asm.loadMapValue(R1, maps.of(Table.LEASE), 0)
+                .load(R1, Scalar.VALUE.at(R1))
+                .jumpIf(R1, EQUAL, 0, valid)
+                .add32(R1, graceTicks)
+                .load(R2, now)
+                .jumpIf32(R1, LESS_OR_EQUAL, R2, expired)
+                .label(valid);
     }
 }

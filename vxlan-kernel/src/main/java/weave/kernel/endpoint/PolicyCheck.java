@@ -23,8 +23,6 @@ import weave.linux.bpf.StackAllocator;
 
 /** The stage that evaluates the compiled policies. Without policy it writes nothing. */
 final class PolicyCheck {
-    /** The side in a drop record while the port has no subject. */
-    static final int UNKNOWN_SUBJECT = -1;
 
     private PolicyCheck() {}
 
@@ -125,7 +123,7 @@ final class PolicyCheck {
     static void findSubject(Pipeline pipeline, Location ifindex, Label unknown) {
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location key = pipeline.stack.allocate(SubjectKey.LAYOUT);
-            pipeline.asm.store(pipeline.side, UNKNOWN_SUBJECT);
+            pipeline.asm.store(pipeline.side, PolicyLayouts.UNKNOWN_SUBJECT);
             pipeline.copy(key.get(SubjectKey.EPOCH), pipeline.state.get(State.EPOCH));
             pipeline.copy(key.get(SubjectKey.IFINDEX), ifindex);
             pipeline.lookUp(Table.SUBJECTS, key, unknown);

@@ -30,8 +30,8 @@ import weave.linux.bpf.BpfProgram;
  * LinuxException} if the kernel refuses.
  */
 public final class PolicyEnforcer implements AutoCloseable {
-    /** The default number of entries of the connection table; the only one of earlier releases. */
-    public static final int TABLE_SIZE = 1 << 18;
+    /** The default number of entries of the connection table. */
+    public static final int TABLE_SIZE = Connection.ENTRIES;
 
     private final String bridge;
     private final EndpointMaps maps;
@@ -384,7 +384,7 @@ public final class PolicyEnforcer implements AutoCloseable {
 
     /** The most recent kinds of blocked packets; empty without policy. */
     public synchronized List<Drop> drops() {
-        return maps.has(Table.DROPS) ? DropCounter.read(maps.of(Table.DROPS)) : List.of();
+        return maps.has(Table.DROPS) ? Counters.drops(maps.of(Table.DROPS)) : List.of();
     }
 
     /**
@@ -397,7 +397,7 @@ public final class PolicyEnforcer implements AutoCloseable {
 
     /** The traffic on each path. */
     public synchronized PathTraffic traffic() {
-        return TrafficCounter.read(maps.of(Table.TRAFFIC));
+        return Counters.traffic(maps.of(Table.TRAFFIC));
     }
 
     /**
@@ -418,7 +418,7 @@ public final class PolicyEnforcer implements AutoCloseable {
     }
 
     public synchronized TablePressure pressure() {
-        return Overflow.read(maps.of(Table.PRESSURE));
+        return Counters.pressure(maps.of(Table.PRESSURE));
     }
 
     private static List<Link> ports(List<Link> links, String bridge) {

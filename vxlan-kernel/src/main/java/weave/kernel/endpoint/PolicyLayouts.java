@@ -8,6 +8,9 @@ import weave.linux.bpf.Struct;
  * new policies can be written beside the enforced ones.
  */
 final class PolicyLayouts {
+    /** The side in a drop record while the port has no subject. */
+    static final int UNKNOWN_SUBJECT = -1;
+
     private PolicyLayouts() {}
 
     /** Written and read in one access, so that all ports change over at once. */

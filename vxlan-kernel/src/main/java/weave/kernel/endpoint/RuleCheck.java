@@ -27,7 +27,7 @@ final class RuleCheck {
     static void holdIfUnwatched(Pipeline pipeline) {
         Label watched = new Label("rules are watched");
         Label expired = new Label("rules are not watched");
-        Lease.jumpIfExpired(pipeline, 0, expired);
+        pipeline.jumpIfLeaseExpired(0, expired);
         pipeline.asm.jump(watched).label(expired);
         pipeline.setBits(pipeline.flags, Connection.HELD_ON_BRIDGE);
         pipeline.asm.label(watched);

@@ -9,10 +9,12 @@ import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
 
+import weave.core.policy.AddressPrefix;
 import weave.kernel.endpoint.ServiceTable.BackendKey;
 import weave.kernel.endpoint.ServiceTable.Choices;
 import weave.kernel.endpoint.ServiceTable.FrontendKey;
 import weave.kernel.endpoint.ServiceTable.MemberKey;
+import weave.kernel.endpoint.SourceTable.OwnerKey;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
@@ -50,7 +52,7 @@ final class ServiceTranslator {
         asm.label(udp);
         requireListed(pipeline, none);
         asm.label(valid);
-        MacTable.refresh(pipeline);
+        refreshMac(pipeline);
         pipeline.copy(pipeline.target, Connection.TRANSLATION.at(R9));
         apply(pipeline);
     }
@@ -99,7 +101,7 @@ final class ServiceTranslator {
         Label listed = new Label("backend listed");
         pipeline.jumpIfDifferent(backend, pipeline.destination(), ofService);
         pipeline.asm.jump(listed).label(ofService);
-        Lease.jumpIfExpired(pipeline, Clock.ticks(FLOW_GRACE_SECONDS), removed);
+        pipeline.jumpIfLeaseExpired(Clock.ticks(FLOW_GRACE_SECONDS), removed);
         findFrontend(pipeline, removed);
         pipeline.asm.load(R3, translation.get(Translation.OTHER_PORT));
         findMember(pipeline, backend, removed);
@@ -166,7 +168,7 @@ final class ServiceTranslator {
         pipeline.jumpIf(pipeline.opens, EQUAL, 0, done);
         asm.label(starts).jumpIf(R8, EQUAL, 0, toKubeProxy);
         pipeline.jumpIfSet(pipeline.flags, Connection.HELD, toKubeProxy);
-        Lease.jumpIfExpired(pipeline, 0, toKubeProxy);
+        pipeline.jumpIfLeaseExpired(0, toKubeProxy);
         asm.mov(R3, 0);
         findMember(pipeline, pipeline.source(), notBackend);
         asm.jump(toKubeProxy).label(notBackend).call(BPF_FUNC_get_prandom_u32).mod32(R0, R8);
@@ -185,7 +187,7 @@ final class ServiceTranslator {
     /** Tests whether the entry in R9 translates back to the packet's own addresses. */
     static void jumpUnlessOwnEntry(Pipeline pipeline, Label foreign) {
         pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.TRANSLATED, foreign);
-        Connection.jumpUnlessItNames(pipeline, R9, pipeline.wire, foreign);
+        ConnectionState.jumpUnlessItNames(pipeline, R9, pipeline.wire, foreign);
     }
 
     static void translateToWire(Pipeline pipeline, Location translation) {
@@ -239,7 +241,24 @@ final class ServiceTranslator {
             pipeline.lookUp(Table.CONNECTIONS, key, done);
         }
         // The container may have reused the ports for a connection to another backend.
-        Connection.mirrorState(pipeline, done);
+        ConnectionState.mirrorState(pipeline, done);
+        pipeline.asm.label(done);
+    }
+
+    /** Updates the MAC of the alias in R9, once in each tick, if its backend's address has one. */
+    private static void refreshMac(Pipeline pipeline) {
+        Label stale = new Label("first packet in this tick");
+        Label done = new Label("MAC refreshed");
+        Location translation = Connection.TRANSLATION.at(R9);
+        pipeline.jumpIfDifferent(Connection.LAST_SEEN.at(R9), pipeline.now, stale);
+        pipeline.asm.jump(done).label(stale);
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            Location key = pipeline.stack.allocate(OwnerKey.LAYOUT);
+            pipeline.asm.store(key.get(OwnerKey.PREFIX_BITS), AddressPrefix.LENGTH_MAX);
+            pipeline.copy(key.get(OwnerKey.ADDRESS), translation.get(Translation.OTHER_ADDRESS));
+            pipeline.lookUp(Table.MACS, key, done);
+        }
+        pipeline.copy(translation.get(Translation.MAC), MacTable.MAC.at(R0));
         pipeline.asm.label(done);
     }
 }

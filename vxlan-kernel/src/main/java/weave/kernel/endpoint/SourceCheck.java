@@ -98,7 +98,9 @@ final class SourceCheck {
         if (isAtBridge()) {
             asm.store(pipeline.wire.get(ConnectionKey.IFINDEX), Drop.GUEST);
         }
-        asm.store(pipeline.dropReason, DropCounter.SPOOFED).jump(pipeline.deny).label(verified);
+        asm.store(pipeline.dropReason, Counters.DropKey.SPOOFED)
+                .jump(pipeline.deny)
+                .label(verified);
     }
 
     private boolean isAtBridge() {

@@ -71,7 +71,7 @@ final class SourcePorts {
         Connection.jumpIfAnswered(asm, answered);
         asm.jump(inUse).label(answered);
         pipeline.jumpIfSet(pipeline.flags, Connection.HELD, finished);
-        Connection.loadIdleTicks(pipeline, R1);
+        ConnectionState.loadIdleTicks(pipeline, R1);
         asm.jumpIf32(R1, SIGNED_LESS, Connection.IDLE_TICKS, inUse)
                 .label(finished)
                 .store(Connection.EXPIRES.at(R9), 0)

@@ -23,10 +23,9 @@ import weave.linux.bpf.Struct;
 /** The maps of the endpoint programs. */
 enum Table {
     STATE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, State.LAYOUT, 1),
-    CONNECTIONS(
-            BPF_MAP_TYPE_HASH, ConnectionKey.LAYOUT, Connection.LAYOUT, PolicyEnforcer.TABLE_SIZE),
-    SLOTS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, ConnectionKey.LAYOUT, PolicyEnforcer.TABLE_SIZE),
-    ACCOUNTS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, ConnectionAllocator.ACCOUNTS),
+    CONNECTIONS(BPF_MAP_TYPE_HASH, ConnectionKey.LAYOUT, Connection.LAYOUT, Connection.ENTRIES),
+    SLOTS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, ConnectionKey.LAYOUT, Connection.ENTRIES),
+    ACCOUNTS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, Connection.ACCOUNTS),
     FRONTENDS(
             BPF_MAP_TYPE_HASH,
             ServiceTable.FrontendKey.LAYOUT,
@@ -36,12 +35,12 @@ enum Table {
     MEMBERS(BPF_MAP_TYPE_HASH, ServiceTable.MemberKey.LAYOUT, Scalar.LAYOUT, 1 << 19),
     LEASE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, 1),
     MACS(BPF_MAP_TYPE_LPM_TRIE, SourceTable.OwnerKey.LAYOUT, MacTable.LAYOUT, 1 << 20),
-    OVERFLOWS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Overflow.Marks.LAYOUT, Overflow.PORTS),
-    PRESSURE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Overflow.LAYOUT, 1),
+    OVERFLOWS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Counters.Marks.LAYOUT, Counters.Marks.PORTS),
+    PRESSURE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Counters.Pressure.LAYOUT, 1),
     RULE_STATE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, RuleTable.RuleState.LAYOUT, 1),
     RULE_ROLES(BPF_MAP_TYPE_LPM_TRIE, GroupKey.LAYOUT, RuleTable.Roles.LAYOUT, 1 << 20),
     HOST(BPF_MAP_TYPE_LPM_TRIE, HostIdentity.Sender.LAYOUT, Scalar.LAYOUT, 1 << 18),
-    TRAFFIC(BPF_MAP_TYPE_PERCPU_ARRAY, Scalar.LAYOUT, TrafficCounter.LAYOUT, 1),
+    TRAFFIC(BPF_MAP_TYPE_PERCPU_ARRAY, Scalar.LAYOUT, Counters.Traffic.LAYOUT, 1),
 
     SUBJECTS(BPF_MAP_TYPE_HASH, SubjectKey.LAYOUT, Subject.LAYOUT, 65_536),
     GROUPS(BPF_MAP_TYPE_LPM_TRIE, GroupKey.LAYOUT, Scalar.LAYOUT, 1 << 20),
@@ -57,16 +56,20 @@ enum Table {
     BRIDGE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, 1),
 
     STRICT(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, 1),
-    DROPS(BPF_MAP_TYPE_LRU_HASH, DropCounter.Key.LAYOUT, DropCounter.Value.LAYOUT, 8192),
+    DROPS(BPF_MAP_TYPE_LRU_HASH, Counters.DropKey.LAYOUT, Counters.DropCount.LAYOUT, 8192),
 
     FLOW_COUNTS(
             BPF_MAP_TYPE_HASH,
             FlowLayouts.CountKey.LAYOUT,
             FlowLayouts.Counts.LAYOUT,
-            FlowAllocator.ENTRIES),
-    FLOW_CACHE(BPF_MAP_TYPE_PERCPU_ARRAY, Scalar.LAYOUT, FlowCache.LAYOUT, FlowCache.ENTRIES),
+            FlowLayouts.ENTRIES),
+    FLOW_CACHE(
+            BPF_MAP_TYPE_PERCPU_ARRAY,
+            Scalar.LAYOUT,
+            FlowLayouts.Cached.LAYOUT,
+            FlowLayouts.Cached.ENTRIES),
     FLOW_CLOCK(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, 1),
-    FLOW_QUOTAS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, FlowLayouts.Quota.LAYOUT, FlowAllocator.QUOTAS),
+    FLOW_QUOTAS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, FlowLayouts.Quota.LAYOUT, FlowLayouts.QUOTAS),
     FLOW_DENIALS(BPF_MAP_TYPE_LRU_HASH, ConnectionKey.LAYOUT, FlowLayouts.Denial.LAYOUT, 8192),
 
     DNS_PORTS(BPF_MAP_TYPE_HASH, Scalar.LAYOUT, DomainLayouts.PortState.LAYOUT, 16_384),
@@ -98,7 +101,7 @@ enum Table {
     DNS_SCRATCH(BPF_MAP_TYPE_PERCPU_ARRAY, Scalar.LAYOUT, DomainLayouts.Scratch.LAYOUT, 1),
 
     /** Only adopted, never created. */
-    FLOWS(BPF_MAP_TYPE_LRU_HASH, ConnectionKey.LAYOUT, LegacyFlows.LAYOUT, 1 << 18);
+    FLOWS(BPF_MAP_TYPE_LRU_HASH, ConnectionKey.LAYOUT, LegacyFlow.LAYOUT, 1 << 18);
 
     private final int type;
     private final int keyLength;

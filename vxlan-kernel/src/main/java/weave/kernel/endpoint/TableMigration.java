@@ -34,12 +34,6 @@ final class TableMigration {
         present = arena.allocate(Connection.LAYOUT.size(), Long.BYTES);
     }
 
-    /** Whether a table of this size has room for the connections of another, and for new ones. */
-    static boolean fits(BpfMap previous, int size) {
-        return size >= previous.description().entriesMax()
-                || ConnectionCensus.entries(previous) <= size / 2;
-    }
-
     static void copy(BpfMap previous, EndpointMaps maps) {
         try (Arena arena = Arena.ofConfined()) {
             TableMigration migration = new TableMigration(maps, arena);
