@@ -101,7 +101,7 @@ final class AttachCommand extends Subcommand {
         List<String> lines = requireSuccess(Patience.ask(weave, attach)).lines().toList();
         out().println(lines.getFirst());
         resolver.write(lines.subList(1, lines.size()), weave::complain);
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 
     private static NamespaceResolver resolverOf(String container) {

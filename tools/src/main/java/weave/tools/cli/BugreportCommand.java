@@ -39,10 +39,8 @@ final class BugreportCommand extends Subcommand {
             names = "--log",
             paramLabel = "<file>",
             description =
-                    "The daemon's log file, as given to weave launch. ["
-                            + LaunchCommand.LOG_DEFAULT
-                            + "]")
-    private Path log = Path.of(LaunchCommand.LOG_DEFAULT);
+                    "The daemon's log file, as given to weave launch. [" + Daemon.LOG_DEFAULT + "]")
+    private Path log = Path.of(Daemon.LOG_DEFAULT);
 
     @Override
     public Integer call() {
@@ -68,6 +66,6 @@ final class BugreportCommand extends Subcommand {
         if (report.daemonFailure().isPresent()) {
             throw new CommandException(weave.absence(report.daemonFailure().get()));
         }
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 }

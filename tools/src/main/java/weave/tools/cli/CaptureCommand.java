@@ -122,7 +122,7 @@ final class CaptureCommand extends Subcommand {
             boolean isWhole = write(capture, out);
             weave.complain(
                     capture.count() + " frames, " + capture.lost() + " dropped by the kernel");
-            return isWhole ? WeaveCommand.OK : WeaveCommand.FAILED;
+            return isWhole ? ExitStatus.OK : ExitStatus.FAILED;
         } finally {
             end.countDown();
         }

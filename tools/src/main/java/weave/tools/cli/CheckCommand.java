@@ -72,7 +72,7 @@ final class CheckCommand extends Subcommand {
             out().flush();
             isFit &= probePaths();
         }
-        return isFit ? WeaveCommand.OK : WeaveCommand.FAILED;
+        return isFit ? ExitStatus.OK : ExitStatus.FAILED;
     }
 
     private boolean probePaths() {

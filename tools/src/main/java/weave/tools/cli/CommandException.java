@@ -14,7 +14,7 @@ final class CommandException extends RuntimeException {
 
     CommandException(String message) {
         super(message);
-        status = WeaveCommand.FAILED;
+        status = ExitStatus.FAILED;
     }
 
     /** For a request that the daemon refused. */
@@ -23,7 +23,7 @@ final class CommandException extends RuntimeException {
         boolean isMisuse =
                 refusal.status() == Response.BAD_REQUEST
                         && !refusal.body().startsWith(NOT_RESOLVED);
-        status = isMisuse ? WeaveCommand.WRONG_USAGE : WeaveCommand.FAILED;
+        status = isMisuse ? ExitStatus.WRONG_USAGE : ExitStatus.FAILED;
     }
 
     /** Returns the body of a successful response, and throws for any other. */

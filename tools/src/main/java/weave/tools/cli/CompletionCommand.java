@@ -33,6 +33,6 @@ final class CompletionCommand extends Subcommand {
         CommandLine root = spec.parent().commandLine();
         // In zsh the script switches the shell's own bash emulation on by itself.
         out().print(CompletionScript.of(root, Flags.spec()));
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 }

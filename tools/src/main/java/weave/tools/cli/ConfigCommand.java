@@ -12,6 +12,6 @@ final class ConfigCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         out().println("-H=" + ProxyAddress.find(weave));
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 }

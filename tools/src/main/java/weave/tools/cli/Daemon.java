@@ -7,6 +7,8 @@ import java.time.Duration;
 
 /** The daemon as seen from outside: whether it still runs. */
 final class Daemon {
+    static final String LOG_DEFAULT = "/var/log/weaved.log";
+
     private static final Duration END_WITHIN = Duration.ofSeconds(30);
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
 

@@ -48,6 +48,6 @@ final class DnsAddCommand extends Subcommand {
         for (String record : records) {
             requireSuccess(client.addRecord(container, names.hostname, record));
         }
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 }

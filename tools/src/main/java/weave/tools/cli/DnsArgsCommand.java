@@ -36,7 +36,7 @@ final class DnsArgsCommand extends Subcommand {
         if (address.status() == Response.NOT_FOUND) {
             // With --no-dns there is no domain either, and empty output is correct.
             if (!domain.isSuccess()) {
-                return WeaveCommand.OK;
+                return ExitStatus.OK;
             }
             throw new CommandException(
                     "the daemon's DNS server is not running: " + DnsLookupCommand.COULD_NOT_LISTEN);
@@ -45,7 +45,7 @@ final class DnsArgsCommand extends Subcommand {
         String search = requireSuccess(domain).strip();
         String reachable = server.equals(EVERYWHERE) ? gateway() : server;
         out().println("--dns=" + reachable + " --dns-search=" + search);
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 
     private String gateway() throws IOException {

@@ -53,7 +53,7 @@ final class DnsLookupCommand extends Subcommand {
             weave.complain(
                     "no address is known for " + name + "; weave status dns lists the names");
         }
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 
     /** A daemon that keeps names tells their domain. */

@@ -42,7 +42,7 @@ final class DnsRemoveCommand extends Subcommand {
         for (String record : records) {
             replies.add(client.removeRecord(container, record, hostname));
         }
-        int status = WeaveCommand.OK;
+        int status = ExitStatus.OK;
         for (Reply reply : replies) {
             status = Math.max(status, outcome(reply));
         }
@@ -55,6 +55,6 @@ final class DnsRemoveCommand extends Subcommand {
             return weave.print(reply);
         }
         weave.complain(reply.body());
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 }

@@ -27,6 +27,6 @@ final class DockerBridgeIpCommand extends Subcommand {
             throw new CommandException(bridge + " has no IPv4 address here: is Docker running?");
         }
         out().println(address.get());
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 }

@@ -29,7 +29,7 @@ final class EnvCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         out().println(restore ? restored() : changed());
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 
     private String changed() throws IOException {

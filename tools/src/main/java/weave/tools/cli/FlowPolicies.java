@@ -23,7 +23,7 @@ import weave.tools.support.http.BareHttp;
 
 /** Runs {@code weave policy suggest} and {@code weave policy check --against-flows}. */
 final class FlowPolicies {
-    private final WeaveCommand weave;
+    private final Invocation weave;
     private final PrintWriter out;
     private final Observation observation;
     private final KnownHosts hosts;
@@ -31,7 +31,7 @@ final class FlowPolicies {
     private final List<String> warnings;
 
     /** Requests the flows and the hosts. */
-    FlowPolicies(WeaveCommand weave, PrintWriter out, FlowScope scope) throws IOException {
+    FlowPolicies(Invocation weave, PrintWriter out, FlowScope scope) throws IOException {
         this.weave = weave;
         this.out = out;
         FlowReport report =
@@ -58,14 +58,14 @@ final class FlowPolicies {
         PolicySuggestion suggestion = new PolicySuggestion(observation, hosts);
         if (suggestion.isEmpty()) {
             suggestion.notes().forEach(note -> weave.complain(TerminalText.oneLine(note)));
-            return WeaveCommand.FAILED;
+            return ExitStatus.FAILED;
         }
         List<String> heading = new ArrayList<>();
         heading.add("Allows DNS and the traffic " + period + ".");
         heading.add("Review before applying: traffic that did not occur then will be blocked.");
         heading.addAll(warnings);
         out.print(suggestion.toYaml(heading));
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 
     int check(
@@ -105,7 +105,7 @@ final class FlowPolicies {
             warn("skipped", observation.flows(skipped), skipped);
         }
         boolean passes = blocked.isEmpty() && (!isStrict || warnings.isEmpty());
-        return passes ? WeaveCommand.OK : WeaveCommand.FAILED;
+        return passes ? ExitStatus.OK : ExitStatus.FAILED;
     }
 
     private String noTraffic() {

@@ -18,7 +18,7 @@ final class FlowReports {
      *
      * @throws CommandException if the daemon refuses, or no host records flows
      */
-    static FlowReport fetch(WeaveCommand weave, FlowQuery query) throws IOException {
+    static FlowReport fetch(Invocation weave, FlowQuery query) throws IOException {
         BareHttp.Reply reply = weave.client().flows(query);
         if (reply.status() == Response.NOT_FOUND) {
             throw new CommandException(

@@ -87,7 +87,7 @@ final class FlowsCommand extends Subcommand {
         if (isFollowing) {
             follow(follower);
         }
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 
     /** Polls until stdout is closed. */

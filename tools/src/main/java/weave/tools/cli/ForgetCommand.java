@@ -27,6 +27,6 @@ final class ForgetCommand extends Subcommand {
         if (!unknown.isEmpty()) {
             throw new CommandException(unknown);
         }
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 }

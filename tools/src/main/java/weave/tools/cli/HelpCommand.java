@@ -22,6 +22,6 @@ final class HelpCommand extends Subcommand {
             throw new ParameterException(root, "unknown command '" + command + "'; see weave help");
         }
         shown.usage(out());
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 }

@@ -44,8 +44,8 @@ final class IpamCommand extends Subcommand {
     /** What is left to do is a failure. */
     private int outcome(BareHttp.Reply reply) {
         int status = weave.print(reply);
-        return status == WeaveCommand.OK && reply.body().startsWith("conflict")
-                ? WeaveCommand.FAILED
+        return status == ExitStatus.OK && reply.body().startsWith("conflict")
+                ? ExitStatus.FAILED
                 : status;
     }
 }

@@ -37,10 +37,10 @@ final class JoinDaemonStart {
     /** Exists if systemd has booted the host: sd_booted(3). */
     private static final Path SYSTEMD = Path.of("/run/systemd/system");
 
-    private final WeaveCommand weave;
+    private final Invocation weave;
     private final JoinToken token;
 
-    JoinDaemonStart(WeaveCommand weave, JoinToken token) {
+    JoinDaemonStart(Invocation weave, JoinToken token) {
         this.weave = weave;
         this.token = token;
     }

@@ -48,7 +48,7 @@ final class JoinProcedure {
     private static final Duration SILENCE = Duration.ofSeconds(5);
     private static final Duration POLL = Duration.ofMillis(200);
 
-    private final WeaveCommand weave;
+    private final Invocation weave;
     private final PrintWriter out;
     private final JoinToken token;
     private final MembersClient members;
@@ -64,7 +64,7 @@ final class JoinProcedure {
     /** A key that the issuer would admit. */
     private record Offer(SigningKey key, Answer answer, JoinOutcome.Accepted terms) {}
 
-    JoinProcedure(WeaveCommand weave, PrintWriter out, JoinToken token, MembersClient members)
+    JoinProcedure(Invocation weave, PrintWriter out, JoinToken token, MembersClient members)
             throws IOException {
         this.weave = weave;
         this.out = out;
@@ -109,13 +109,13 @@ final class JoinProcedure {
         requireSuccess(daemon.complete(offer.answer().given(), accepted.facts()));
         awaitConnection();
         out.println(summary(isRepeated));
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 
     private int stay() {
         MemberCommands.persistFlag(weave, host);
         out.println(summary(true));
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 
     private String summary(boolean isRepeated) {

@@ -68,7 +68,6 @@ final class LaunchCommand extends Subcommand {
     private static final String[] BRIDGE = {"--interface", "--weave-bridge"};
     private static final List<String> RANGE = List.of("--ipalloc-range", "--iprange", "-iprange");
     private static final String CONTROL_SOCKET_DEFAULT = "/run/weave/control.sock";
-    static final String LOG_DEFAULT = "/var/log/weaved.log";
     private static final Path LOG_FALLBACK = Path.of("/run/weave/weaved.log");
 
     @Option(
@@ -79,8 +78,8 @@ final class LaunchCommand extends Subcommand {
     @Option(
             names = "--log",
             paramLabel = "<file>",
-            description = "File to append the daemon's log to. [" + LOG_DEFAULT + "]")
-    private Path log = Path.of(LOG_DEFAULT);
+            description = "File to append the daemon's log to. [" + Daemon.LOG_DEFAULT + "]")
+    private Path log = Path.of(Daemon.LOG_DEFAULT);
 
     @Unmatched private List<String> flags = new ArrayList<>();
 
@@ -106,7 +105,7 @@ final class LaunchCommand extends Subcommand {
             SecretSyntax.check(weave.written()).forEach(weave::complain);
         } catch (UsageException e) {
             weave.complain(e.getMessage());
-            return WeaveCommand.WRONG_USAGE;
+            return ExitStatus.WRONG_USAGE;
         }
         Optional<Path> installed = weave.installation().file().filter(_ -> !isSecondDaemon());
         configuration = installed.filter(file -> !weave.written().includes(file));
@@ -122,7 +121,7 @@ final class LaunchCommand extends Subcommand {
         installed.ifPresent(this::checkInstallation);
         AbsentServices.named(flags).forEach(weave::complain);
         if (!isRangeFree()) {
-            return WeaveCommand.FAILED;
+            return ExitStatus.FAILED;
         }
         prepareLog();
         long logStart;
@@ -137,7 +136,7 @@ final class LaunchCommand extends Subcommand {
         while (System.nanoTime() < deadline) {
             if (isReady(client)) {
                 out().println(process.pid());
-                return WeaveCommand.OK;
+                return ExitStatus.OK;
             }
             if (!process.isAlive()) {
                 return failed(process, logStart);
@@ -240,7 +239,7 @@ final class LaunchCommand extends Subcommand {
             Files.newOutputStream(log, StandardOpenOption.CREATE, StandardOpenOption.APPEND)
                     .close();
         } catch (IOException e) {
-            if (log.equals(Path.of(LOG_DEFAULT)) && !(e instanceof AccessDeniedException)) {
+            if (log.equals(Path.of(Daemon.LOG_DEFAULT)) && !(e instanceof AccessDeniedException)) {
                 // A full or read-only disk must not keep the host's containers off the network.
                 weave.complain("cannot write " + log + "; logging to " + LOG_FALLBACK);
                 log = LOG_FALLBACK;
@@ -329,9 +328,9 @@ final class LaunchCommand extends Subcommand {
         // The daemon got the contents of an @FILE of this command line as plain arguments.
         String located = new ErrorLocator(weave.written(), Flags.spec()).locate(said);
         weave.complain(said.isEmpty() ? "weaved exited; see " + log : located);
-        return process.exitValue() == WeaveCommand.WRONG_USAGE
-                ? WeaveCommand.WRONG_USAGE
-                : WeaveCommand.FAILED;
+        return process.exitValue() == ExitStatus.WRONG_USAGE
+                ? ExitStatus.WRONG_USAGE
+                : ExitStatus.FAILED;
     }
 
     /** The last line that the daemon wrote, without what a log puts before it. */

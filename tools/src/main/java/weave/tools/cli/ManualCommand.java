@@ -29,6 +29,6 @@ final class ManualCommand extends Subcommand {
                     default -> throw usageError("'" + program + "': want weave or weaved");
                 };
         out().print(page);
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 }

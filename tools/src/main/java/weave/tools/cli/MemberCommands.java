@@ -17,7 +17,7 @@ final class MemberCommands {
     private MemberCommands() {}
 
     /** Connects to the daemon, and returns once that has accepted this user as root. */
-    static MembersClient connect(WeaveCommand weave) throws IOException {
+    static MembersClient connect(Invocation weave) throws IOException {
         try {
             MembersClient client = new MembersClient(weave.address());
             host(client);
@@ -40,19 +40,19 @@ final class MemberCommands {
     }
 
     /** Prints the outcome of a change, and returns the exit status. */
-    static int print(WeaveCommand weave, PrintWriter out, Reply reply) throws IOException {
+    static int print(Invocation weave, PrintWriter out, Reply reply) throws IOException {
         MembersClient.Outcome outcome = MembersClient.Outcome.of(requireSuccess(reply));
         out.println(outcome.text());
         out.flush();
         outcome.notes().forEach(weave::complain);
-        return outcome.isStored() ? WeaveCommand.OK : WeaveCommand.FAILED;
+        return outcome.isStored() ? ExitStatus.OK : ExitStatus.FAILED;
     }
 
     /**
      * Adds {@code --identity-file} to the flags file of a member's daemon, or says what to add. The
      * daemon finds its key without the flag, so a failure is only a warning.
      */
-    static void persistFlag(WeaveCommand weave, MembersClient.Host host) {
+    static void persistFlag(Invocation weave, MembersClient.Host host) {
         String advice = "add %s to %s, so that weaved never starts unencrypted if the key is lost";
         String flag = IdentityFlag.text(host.identityFile());
         if (host.flagsFile().isEmpty()) {

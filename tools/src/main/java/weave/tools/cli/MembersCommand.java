@@ -60,7 +60,7 @@ final class MembersCommand extends Subcommand {
 
         @Override
         public Integer call() throws IOException {
-            WeaveCommand weave = parent.weave;
+            Invocation weave = parent.weave;
             return MemberCommands.print(
                     weave, parent.out(), MemberCommands.connect(weave).promote(host));
         }
@@ -81,7 +81,7 @@ final class MembersCommand extends Subcommand {
 
         @Override
         public Integer call() throws IOException {
-            WeaveCommand weave = parent.weave;
+            Invocation weave = parent.weave;
             return MemberCommands.print(
                     weave, parent.out(), MemberCommands.connect(weave).demote(host));
         }

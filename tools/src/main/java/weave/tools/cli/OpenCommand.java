@@ -40,7 +40,7 @@ final class OpenCommand extends Subcommand {
         out.println(address);
         out.flush();
         if (isPrinted) {
-            return WeaveCommand.OK;
+            return ExitStatus.OK;
         }
         Optional<String> forward = desktop.forward(served);
         if (forward.isPresent()) {
@@ -49,7 +49,7 @@ final class OpenCommand extends Subcommand {
         } else if (desktop.isThere()) {
             desktop.open(address).ifPresent(weave::complain);
         }
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 
     /** Browsers do not reach unix sockets, but status is served at a port of this host. */

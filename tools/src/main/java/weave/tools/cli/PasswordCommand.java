@@ -36,7 +36,7 @@ final class PasswordCommand extends Subcommand {
         byte[] random = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(random);
         out().println(HexFormat.of().formatHex(random));
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 
     @Command(

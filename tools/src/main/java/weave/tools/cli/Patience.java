@@ -26,12 +26,12 @@ final class Patience {
      *
      * @return the exit status
      */
-    static int await(WeaveCommand weave, Question question) throws IOException {
+    static int await(Invocation weave, Question question) throws IOException {
         return weave.print(ask(weave, question));
     }
 
     /** Waits likewise, and returns the response. */
-    static BareHttp.Reply ask(WeaveCommand weave, Question question) throws IOException {
+    static BareHttp.Reply ask(Invocation weave, Question question) throws IOException {
         Thread speaker = Threads.startOnPlatform("weave-progress", () -> speak(weave));
         try {
             return question.ask(weave.patientClient());
@@ -40,7 +40,7 @@ final class Patience {
         }
     }
 
-    private static void speak(WeaveCommand weave) {
+    private static void speak(Invocation weave) {
         try {
             Thread.sleep(SILENCE);
             weave.report()

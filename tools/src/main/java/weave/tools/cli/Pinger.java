@@ -12,7 +12,7 @@ import weave.tools.support.http.BareHttp.Reply;
 final class Pinger {
     private static final double NANOS_PER_MILLI = 1e6;
 
-    private final WeaveCommand weave;
+    private final Invocation weave;
     private final PrintWriter out;
     private final String peer;
     private final int size;
@@ -21,7 +21,7 @@ final class Pinger {
     private String head = "";
     private String label;
 
-    Pinger(WeaveCommand weave, PrintWriter out, String peer, int size, int timeoutMillis) {
+    Pinger(Invocation weave, PrintWriter out, String peer, int size, int timeoutMillis) {
         this.weave = weave;
         this.out = out;
         this.peer = peer;
@@ -53,7 +53,7 @@ final class Pinger {
         } finally {
             summariseUnlessInterrupted(lastWords);
         }
-        return roundTrips.received() > 0 ? WeaveCommand.OK : WeaveCommand.FAILED;
+        return roundTrips.received() > 0 ? ExitStatus.OK : ExitStatus.FAILED;
     }
 
     private void show(int sequence, Map<String, String> answer) {

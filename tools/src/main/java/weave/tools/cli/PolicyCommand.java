@@ -147,7 +147,7 @@ final class PolicyCommand extends Subcommand {
         List<NamespacePolicy> policies = new ArrayList<>();
         PolicyCheck check = new PolicyCheck(_ -> {}, weave::complain, policies::add);
         if (!check.run(file, isStrict)) {
-            return WeaveCommand.FAILED;
+            return ExitStatus.FAILED;
         }
         return new FlowPolicies(weave, out(), scope)
                 .check(file, policies, check.tiered(), isStrict);
@@ -179,7 +179,7 @@ final class PolicyCommand extends Subcommand {
                                 out.flush();
                                 weave.complain(line);
                             });
-            return check.run(file, isStrict) ? WeaveCommand.OK : WeaveCommand.FAILED;
+            return check.run(file, isStrict) ? ExitStatus.OK : ExitStatus.FAILED;
         } finally {
             out.flush();
         }

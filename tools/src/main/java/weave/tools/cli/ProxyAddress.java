@@ -23,7 +23,7 @@ final class ProxyAddress {
      *
      * @throws CommandException if there is no proxy
      */
-    static String find(WeaveCommand weave) throws IOException {
+    static String find(Invocation weave) throws IOException {
         BareHttp.Reply reply = weave.client().proxyAddresses();
         if (reply.status() == Response.NOT_FOUND || reply.isSuccess() && reply.body().isBlank()) {
             throw new CommandException(

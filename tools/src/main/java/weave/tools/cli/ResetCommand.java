@@ -69,7 +69,7 @@ final class ResetCommand extends Subcommand {
             }
             if (absent instanceof SocketException && isFresh()) {
                 weave.complain("weaved is not running, and there is nothing to remove");
-                return WeaveCommand.OK;
+                return ExitStatus.OK;
             }
             throw new CommandException(
                     "weaved is not running; unable to remove this host from the network."
@@ -83,7 +83,7 @@ final class ResetCommand extends Subcommand {
         Daemon.awaitEnd(answer.isEmpty() ? "" : answer.getFirst());
         // A daemon on another host names a file whose namesake here still has its key.
         Optional<Path> flags = answer.stream().skip(2).findFirst().map(Path::of);
-        int status = flags.map(file -> removeFlag(file, true)).orElse(WeaveCommand.OK);
+        int status = flags.map(file -> removeFlag(file, true)).orElse(ExitStatus.OK);
         Path left = Path.of(answer.size() < 2 ? "" : answer.get(1));
         if (!Files.isRegularFile(left)) {
             return status;
@@ -92,7 +92,7 @@ final class ResetCommand extends Subcommand {
         if (Files.isWritable(left)) {
             Files.deleteIfExists(left);
         }
-        return WeaveCommand.FAILED;
+        return ExitStatus.FAILED;
     }
 
     /** Removes {@code --identity-file}, with which the daemon would not start again. */
@@ -103,12 +103,12 @@ final class ResetCommand extends Subcommand {
             if (!isKept && IdentityFlag.remove(file)) {
                 weave.complain("removed " + IdentitySettings.FLAG + " from " + file);
             }
-            return WeaveCommand.OK;
+            return ExitStatus.OK;
         } catch (IOException e) {
             weave.complain(
                     "cannot edit %s: %s; remove %s from it, or weaved will not start"
                             .formatted(file, FileTrouble.reason(e), IdentitySettings.FLAG));
-            return WeaveCommand.FAILED;
+            return ExitStatus.FAILED;
         }
     }
 
@@ -151,11 +151,11 @@ final class ResetCommand extends Subcommand {
                     identity.flatMap(_ -> weave.installation().file())
                             .filter(_ -> isClean)
                             .map(file -> removeFlag(file, false))
-                            .orElse(WeaveCommand.OK);
-            return isClean ? status : WeaveCommand.FAILED;
+                            .orElse(ExitStatus.OK);
+            return isClean ? status : ExitStatus.FAILED;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return WeaveCommand.FAILED;
+            return ExitStatus.FAILED;
         }
     }
 }

@@ -23,7 +23,7 @@ final class RmpeerCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException {
-        int status = WeaveCommand.OK;
+        int status = ExitStatus.OK;
         for (String peer : peers) {
             status = Math.max(status, weave.print(weave.client().removePeer(peer)));
         }

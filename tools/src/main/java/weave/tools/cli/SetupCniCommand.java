@@ -113,7 +113,7 @@ final class SetupCniCommand extends Subcommand {
                             weave.address());
         }
         // Otherwise the command may be meant for another runtime, whose set-up has succeeded.
-        return podmanProblem.isPresent() && namesPodman() ? WeaveCommand.FAILED : WeaveCommand.OK;
+        return podmanProblem.isPresent() && namesPodman() ? ExitStatus.FAILED : ExitStatus.OK;
     }
 
     private boolean namesPodman() {

@@ -13,6 +13,6 @@ final class SetupCommand extends Subcommand {
     public Integer call() {
         String start = weave.installation().startCommand();
         out().println("nothing to set up: start the daemon with " + start);
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 }

@@ -50,6 +50,6 @@ final class StatusCommand extends Subcommand {
         }
         String margin = page.isEmpty() ? "\n" : "";
         out().print(margin + reply.body() + margin);
-        return reply.isSuccess() ? WeaveCommand.OK : WeaveCommand.FAILED;
+        return reply.isSuccess() ? ExitStatus.OK : ExitStatus.FAILED;
     }
 }

@@ -29,6 +29,6 @@ final class StopCommand extends Subcommand {
             // Scripts begin with this command, whether a daemon runs or not.
             weave.complain("weaved is not running");
         }
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 
 /** A command of {@code weave}. It returns the exit status, or throws {@link CommandException}. */
 abstract class Subcommand implements Callable<Integer> {
-    @ParentCommand WeaveCommand weave;
+    @ParentCommand Invocation weave;
     @Spec CommandSpec spec;
 
     final PrintWriter out() {

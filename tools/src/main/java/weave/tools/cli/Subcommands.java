@@ -14,50 +14,33 @@ import picocli.CommandLine.Command;
 final class Subcommands {
     /** In the order of the help. */
     private static final List<Class<?>> ALL =
-            List.of(
-                    LaunchCommand.class,
-                    StopCommand.class,
-                    ResetCommand.class,
-                    StatusCommand.class,
-                    OpenCommand.class,
-                    ReportCommand.class,
-                    InviteCommand.class,
-                    JoinCommand.class,
-                    MembersCommand.class,
-                    RevokeCommand.class,
-                    ConnectCommand.class,
-                    ForgetCommand.class,
-                    AttachCommand.class,
-                    DetachCommand.class,
-                    PsCommand.class,
-                    ExposeCommand.class,
-                    HideCommand.class,
-                    SetupCniCommand.class,
-                    DnsAddCommand.class,
-                    DnsRemoveCommand.class,
-                    DnsLookupCommand.class,
-                    DnsArgsCommand.class,
-                    EnvCommand.class,
-                    ConfigCommand.class,
-                    PrimeCommand.class,
-                    RmpeerCommand.class,
-                    IpamCommand.class,
-                    FlowsCommand.class,
-                    PolicyCommand.class,
-                    PasswordCommand.class,
-                    CheckCommand.class,
-                    TuneCommand.class,
-                    PingCommand.class,
-                    TraceCommand.class,
-                    CaptureCommand.class,
-                    TopCommand.class,
-                    BugreportCommand.class,
-                    CompletionCommand.class,
-                    ManualCommand.class,
-                    VersionCommand.class,
-                    HelpCommand.class,
-                    SetupCommand.class,
-                    DockerBridgeIpCommand.class);
+            Stream.<List<Class<?>>>of(
+                            List.of(
+                                    LaunchCommand.class,
+                                    StopCommand.class,
+                                    ResetCommand.class,
+                                    StatusCommand.class,
+                                    OpenCommand.class,
+                                    ReportCommand.class),
+                            PeerCommands.ALL,
+                            ContainerCommands.ALL,
+                            List.of(
+                                    PrimeCommand.class,
+                                    RmpeerCommand.class,
+                                    IpamCommand.class,
+                                    FlowsCommand.class,
+                                    PolicyCommand.class,
+                                    PasswordCommand.class),
+                            DiagnosticCommands.ALL,
+                            List.of(
+                                    CompletionCommand.class,
+                                    ManualCommand.class,
+                                    VersionCommand.class,
+                                    HelpCommand.class,
+                                    SetupCommand.class,
+                                    DockerBridgeIpCommand.class))
+                    .flatMap(List::stream)
+                    .toList();
 
     /** These print information about the others. */
     private static final Set<Class<?>> DESCRIBING =

@@ -17,7 +17,7 @@ final class TakenAway {
      * @param owner of them, for people
      * @return the exit status
      */
-    static int print(WeaveCommand weave, Reply reply, List<String> asked, String owner) {
+    static int print(Invocation weave, Reply reply, List<String> asked, String owner) {
         int status = weave.print(reply);
         if (reply.isSuccess()) {
             missing(asked, List.of(reply.body().strip().split("\\s+")), owner)

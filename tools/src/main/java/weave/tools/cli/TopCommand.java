@@ -75,7 +75,7 @@ final class TopCommand extends Subcommand {
         } catch (IOException e) {
             throw new CommandException(e.getMessage());
         }
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 
     private ContainerTraffic traffic() throws IOException {

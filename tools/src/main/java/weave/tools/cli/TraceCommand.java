@@ -83,7 +83,7 @@ final class TraceCommand extends Subcommand {
         }
         try {
             boolean passes = new Probes(weave.address(), this::print).between(from, to, service);
-            return passes ? WeaveCommand.OK : WeaveCommand.FAILED;
+            return passes ? ExitStatus.OK : ExitStatus.FAILED;
         } catch (ProbeException | LinuxException e) {
             throw new CommandException(e.getMessage());
         }

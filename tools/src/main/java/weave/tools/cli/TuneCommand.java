@@ -121,9 +121,7 @@ final class TuneCommand extends Subcommand {
         }
         try {
             if (watchdog) {
-                return Watchdog.serve(host, System.in, out())
-                        ? WeaveCommand.OK
-                        : WeaveCommand.FAILED;
+                return Watchdog.serve(host, System.in, out()) ? ExitStatus.OK : ExitStatus.FAILED;
             }
             run(chosen);
         } catch (HostException e) {
@@ -131,7 +129,7 @@ final class TuneCommand extends Subcommand {
         } finally {
             tuner.failures().forEach(weave::complain);
         }
-        return tuner.failures().isEmpty() ? WeaveCommand.OK : WeaveCommand.FAILED;
+        return tuner.failures().isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
     }
 
     private void run(Set<Topic> chosen) throws IOException {

@@ -19,10 +19,10 @@ final class VersionCommand extends Subcommand {
     @Override
     public Integer call() {
         print(weave, out());
-        return WeaveCommand.OK;
+        return ExitStatus.OK;
     }
 
-    static void print(WeaveCommand weave, PrintWriter out) {
+    static void print(Invocation weave, PrintWriter out) {
         out.println("weave " + Version.current());
         try {
             weave.report().version().ifPresent(daemon -> out.println("weaved " + daemon));

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -13,21 +12,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
-import weave.gossip.mesh.MeshConfig;
-import weave.gossip.text.PlainText;
 import weave.tools.cli.client.ControlDeniedException;
-import weave.tools.cli.client.NameClient;
-import weave.tools.cli.client.ReportClient;
-import weave.tools.cli.client.WeaveClient;
-import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.UsageException;
 import weave.tools.daemon.config.WrittenArguments;
 import weave.tools.membership.join.TokenText;
-import weave.tools.support.http.BareHttp;
-import weave.tools.support.http.HttpAddress;
-import weave.tools.weaved.Installation;
 import weave.tools.weaved.SecretSyntax;
 
 /** {@code weave}: one verb a call, each a request to the daemon. */
@@ -48,28 +37,9 @@ import weave.tools.weaved.SecretSyntax;
             "  weave status connections",
             "  weave connect host2 host3:6783"
         })
-public final class WeaveCommand implements Callable<Integer> {
-    static final int OK = 0;
-    static final int FAILED = 1;
-    static final int WRONG_USAGE = 2;
+public final class WeaveCommand extends Invocation implements Callable<Integer> {
 
-    private static final String HTTP_ADDRESS = "--http-addr";
     private static final int HELP_WIDTH = 100;
-
-    private final Map<String, String> environment;
-    private final Installation installation;
-    private WrittenArguments written = WrittenArguments.read();
-
-    @Spec private CommandSpec spec;
-
-    @Option(
-            names = HTTP_ADDRESS,
-            paramLabel = "<address>",
-            description =
-                    "Address of the daemon's HTTP API: host:port or the path of a unix socket."
-                            + " [WEAVE_HTTP_ADDR, the address in /etc/weave/weaved.conf, or"
-                            + " 127.0.0.1:6784]")
-    private String httpAddress;
 
     @Option(
             names = "--help",
@@ -91,8 +61,7 @@ public final class WeaveCommand implements Callable<Integer> {
     private boolean version;
 
     WeaveCommand(Map<String, String> environment) {
-        this.environment = environment;
-        this.installation = Installation.of(environment);
+        super(environment);
     }
 
     /** Runs a command line and returns the exit status. */
@@ -104,11 +73,11 @@ public final class WeaveCommand implements Callable<Integer> {
             weave.written = WrittenArguments.read(arguments);
         } catch (UsageException e) {
             err.println("weave: " + TokenText.hide(e.getMessage()));
-            return WRONG_USAGE;
+            return ExitStatus.WRONG_USAGE;
         }
         if (hasStrayToken(weave.written.texts())) {
             err.println("weave: a token is only for `weave join <token>`");
-            return WRONG_USAGE;
+            return ExitStatus.WRONG_USAGE;
         }
         line.setOut(out).setErr(err).setUsageHelpWidth(HELP_WIDTH);
         line.setParameterExceptionHandler((e, _) -> refuse(e));
@@ -116,7 +85,7 @@ public final class WeaveCommand implements Callable<Integer> {
         int status = line.execute(weave.written.texts().toArray(String[]::new));
         if (out.checkError()) {
             err.println("weave: cannot write to stdout");
-            return FAILED;
+            return ExitStatus.FAILED;
         }
         return status;
     }
@@ -161,144 +130,11 @@ public final class WeaveCommand implements Callable<Integer> {
     public Integer call() {
         if (version) {
             VersionCommand.print(this, spec.commandLine().getOut());
-            return OK;
+            return ExitStatus.OK;
         }
         CommandLine line = spec.commandLine();
         line.usage(shortHelp ? line.getOut() : line.getErr());
-        return shortHelp ? OK : WRONG_USAGE;
-    }
-
-    WeaveClient client() {
-        return new WeaveClient(address());
-    }
-
-    Map<String, String> environment() {
-        return environment;
-    }
-
-    /** A variable of the environment; empty if it is not set. */
-    String variable(String name) {
-        return environment.getOrDefault(name, "");
-    }
-
-    /** One that waits as long as it takes. */
-    WeaveClient patientClient() {
-        return new WeaveClient(address(), WeaveClient.FOR_EVER);
-    }
-
-    /** Asks for parts of the report. */
-    ReportClient report() {
-        return new ReportClient(client());
-    }
-
-    NameClient names() {
-        return new NameClient(address());
-    }
-
-    /**
-     * Prints the daemon's answer: to stdout if it is one, else to stderr.
-     *
-     * @return the exit status
-     */
-    int print(BareHttp.Reply reply) {
-        if (!reply.isSuccess()) {
-            return complain(new CommandException(reply));
-        }
-        String body = reply.body();
-        String whole = body.isEmpty() || body.endsWith("\n") ? body : body + "\n";
-        spec.commandLine().getOut().print(whole);
-        return OK;
-    }
-
-    private int complain(CommandException failure) {
-        complain(failure.getMessage());
-        return failure.status;
-    }
-
-    /** Says lines on stderr. */
-    void complain(String lines) {
-        PrintWriter err = spec.commandLine().getErr();
-        lines.lines().forEach(line -> err.println("weave: " + line));
-        err.flush();
-    }
-
-    /** That nobody answers, why, and what to do. */
-    String absence(String reason) {
-        Optional<String> refusal = installation.startRefusal().filter(_ -> isInstalledDaemon());
-        if (refusal.isPresent()) {
-            return "weaved is not running; its last start failed: " + refusal.get();
-        }
-        return "cannot reach weaved at "
-                + address()
-                + " ("
-                + oneLine(reason)
-                + "); start it with: "
-                + installation.startCommand()
-                + ", or set its address with --http-addr or WEAVE_HTTP_ADDR";
-    }
-
-    Installation installation() {
-        return installation;
-    }
-
-    /** The command line, with the origin of each argument. */
-    WrittenArguments written() {
-        return written;
-    }
-
-    /** The value of a flag in the installed configuration, unless another daemon is addressed. */
-    Optional<String> configured(String... names) {
-        return isInstalledDaemon() ? installation.value(names) : Optional.empty();
-    }
-
-    boolean isInstalledDaemon() {
-        return chosenAddress().map(installedAddress()::equals).orElse(true);
-    }
-
-    /** The bridge of the addressed daemon, for commands that work while it is stopped. */
-    String configuredBridge() {
-        return configured("--interface", "--weave-bridge").orElse(NodeConfig.BRIDGE_DEFAULT);
-    }
-
-    /** The addressed daemon's mesh port. */
-    int configuredPort() {
-        return configured("--port", "-port")
-                .filter(text -> text.matches("[0-9]{1,5}"))
-                .map(Integer::valueOf)
-                .orElse(MeshConfig.PORT_DEFAULT);
-    }
-
-    /** The addressed daemon's {@code --db-prefix}. */
-    String configuredDatabasePrefix() {
-        return configured("--db-prefix").orElse(NodeConfig.DATABASE_PREFIX_DEFAULT);
-    }
-
-    /** The address given by flag or variable. */
-    Optional<String> chosenAddress() {
-        String variable = PlainText.value(variable("WEAVE_HTTP_ADDR"));
-        return Optional.ofNullable(httpAddress)
-                .or(() -> Optional.of(variable).filter(text -> !text.isBlank()));
-    }
-
-    private String installedAddress() {
-        return installation.address().orElse(WeaveClient.ADDRESS_DEFAULT);
-    }
-
-    HttpAddress address() {
-        return address(chosenAddress().orElseGet(this::installedAddress));
-    }
-
-    HttpAddress address(String text) {
-        try {
-            HttpAddress address = HttpAddress.parse(text);
-            if (!(address instanceof HttpAddress.Off)) {
-                return address;
-            }
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--http-addr: " + e.getMessage());
-        }
-        throw new ParameterException(
-                spec.commandLine(), "--http-addr: want host:port or the path of a unix socket");
+        return shortHelp ? ExitStatus.OK : ExitStatus.WRONG_USAGE;
     }
 
     /** One line: the command, what is wrong and, of a command, where its help is. */
@@ -306,7 +142,7 @@ public final class WeaveCommand implements Callable<Integer> {
         CommandLine line = e.getCommandLine();
         if (isForHelp(e)) {
             line.usage(line.getOut());
-            return OK;
+            return ExitStatus.OK;
         }
         String command = line.getCommandSpec().qualifiedName();
         String reason = oneLine(TokenText.hide(String.valueOf(reason(e))));
@@ -314,7 +150,7 @@ public final class WeaveCommand implements Callable<Integer> {
         String rest = reason.startsWith(ownName) ? reason.substring(ownName.length()) : reason;
         String help = line.getParent() == null ? "" : "; see " + command + " --help";
         line.getErr().println(command + ": " + rest + help);
-        return WRONG_USAGE;
+        return ExitStatus.WRONG_USAGE;
     }
 
     /** Where {@code -h} takes a name, nobody who gives none means that. */
@@ -367,9 +203,5 @@ public final class WeaveCommand implements Callable<Integer> {
                     case IOException _ -> new CommandException(absence(e.getMessage()));
                     default -> throw e;
                 });
-    }
-
-    private static String oneLine(String text) {
-        return String.valueOf(text).replaceAll("\\s*[\r\n]+\\s*", " ");
     }
 }
