@@ -230,7 +230,7 @@ final class AttachedContainers {
             Path path = process.resolve("ns/net");
             add(entrances, new Entrance(path, process.resolve("cgroup")));
         }
-        for (Path name : entries(ContainerFinder.NAMED, "*")) {
+        for (Path name : entries(Identity.NAMED, "*")) {
             add(entrances, new Entrance(name, null));
         }
         entrances.remove(0L);

@@ -14,7 +14,6 @@ import weave.tools.workload.AttachException.Kind;
  * name that {@code ip netns} knows, an id or a name that Docker knows.
  */
 public final class ContainerFinder {
-    static final Path NAMED = Path.of("/run/netns");
 
     private final ContainerRuntime docker;
 
@@ -56,8 +55,10 @@ public final class ContainerFinder {
         if (asked.matches("[0-9]{1,10}") && Files.exists(Path.of("/proc/" + asked))) {
             return ofProcess(asked, Long.parseLong(asked));
         }
-        if (!asked.equals(".") && !asked.equals("..") && Files.exists(NAMED.resolve(asked))) {
-            return ofPath(asked, NAMED.resolve(asked));
+        if (!asked.equals(".")
+                && !asked.equals("..")
+                && Files.exists(Identity.NAMED.resolve(asked))) {
+            return ofPath(asked, Identity.NAMED.resolve(asked));
         }
         return ofDocker(asked);
     }

@@ -30,6 +30,9 @@ import weave.tools.host.firewall.MulticastRules;
  * LinuxException}.
  */
 public final class ContainerInterface {
+    /** The name of the interface that {@code weave attach} creates. */
+    static final String ATTACHED_NAME = "ethwe";
+
     private static final Logger LOG = System.getLogger("weaved.host");
 
     private final Namespace namespace;

@@ -22,7 +22,6 @@ import weave.tools.workload.AttachException.Kind;
  * </pre>
  */
 final class ContainerPlug {
-    static final String NAME = "ethwe";
 
     /** Looked for by {@code wait.c}. */
     private static final String READY = "weave";
@@ -41,7 +40,9 @@ final class ContainerPlug {
         this.host = host;
         this.mtu = mtu;
         this.twins = twins;
-        this.member = new ContainerInterface(container.namespace(), NAME, twins);
+        this.member =
+                new ContainerInterface(
+                        container.namespace(), ContainerInterface.ATTACHED_NAME, twins);
     }
 
     /**
@@ -86,7 +87,9 @@ final class ContainerPlug {
                 .namespace()
                 .call(() -> {
                     try (Links links = new Links()) {
-                        links.byName(currentName).ifPresent(link -> links.setName(link, NAME));
+                        links.byName(currentName)
+                                .ifPresent(link ->
+                                        links.setName(link, ContainerInterface.ATTACHED_NAME));
                     }
                     return null;
                 });
@@ -130,7 +133,10 @@ final class ContainerPlug {
 
     /** The container's end. */
     Link link() {
-        return member.find().orElseThrow(() -> new LinuxException("find " + NAME, Errno.ENODEV));
+        return member.find()
+                .orElseThrow(() ->
+                        new LinuxException(
+                                "find " + ContainerInterface.ATTACHED_NAME, Errno.ENODEV));
     }
 
     /** The index of the port; empty as long as the container is not plugged in. */
@@ -145,7 +151,10 @@ final class ContainerPlug {
             if (!present.get().kind().equals("veth")) {
                 throw new AttachException(
                         Kind.CONFLICT,
-                        container.asked() + " has an interface " + NAME + " that is not ours");
+                        container.asked()
+                                + " has an interface "
+                                + ContainerInterface.ATTACHED_NAME
+                                + " that is not ours");
             }
             host.plugInAgain(present.get().peerIndex());
             return false;
@@ -164,7 +173,7 @@ final class ContainerPlug {
     private Cable cable(String id) {
         return new Cable(
                 new VethEnd(OwnLinks.PORT_PREFIX + id),
-                new VethEnd(NAME).in(container.namespace()),
+                new VethEnd(ContainerInterface.ATTACHED_NAME).in(container.namespace()),
                 mtu,
                 true);
     }

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
  * its id, by a process in it, or by the path of its namespace.
  */
 public final class Identity {
+    /** Where {@code ip netns} mounts its namespaces. */
+    static final Path NAMED = Path.of("/run/netns");
+
     /** Docker, containerd, podman and CRI-O put 64 hex digits into the control group's path. */
     private static final Pattern CONTAINER = Pattern.compile("\\b[0-9a-f]{64}\\b");
 
@@ -86,7 +89,7 @@ public final class Identity {
     }
 
     private static String nameOf(long inode) {
-        try (DirectoryStream<Path> names = Files.newDirectoryStream(ContainerFinder.NAMED)) {
+        try (DirectoryStream<Path> names = Files.newDirectoryStream(NAMED)) {
             for (Path name : names) {
                 if (inodeOf(name) == inode) {
                     return name.getFileName().toString();

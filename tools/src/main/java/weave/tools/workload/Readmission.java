@@ -40,7 +40,8 @@ final class Readmission {
                 .map(one ->
                         one.withMoved(
                                 last.given().entrySet().stream()
-                                        .filter(_ -> one.name().equals(ContainerPlug.NAME))
+                                        .filter(_ ->
+                                                one.name().equals(ContainerInterface.ATTACHED_NAME))
                                         .filter(given -> isThere(given.getKey(), one))
                                         .flatMap(given -> given.getValue().stream())
                                         .filter(cidr -> !configured.contains(cidr))

@@ -41,7 +41,7 @@ public final class WeaveNetPorts {
 
     /** A pod may rename its interface, but not its port. */
     private static boolean isOfRuntime(Attached attached, String suffix) {
-        return !attached.name().equals(ContainerPlug.NAME)
+        return !attached.name().equals(ContainerInterface.ATTACHED_NAME)
                 || suffix.length() == ID_LENGTH
                         && attached.containers().stream().anyMatch(id -> id.startsWith(suffix));
     }

@@ -82,7 +82,7 @@ class AttachedContainersTest {
     }
 
     private static Path named(NetworkNamespace namespace) {
-        return ContainerFinder.NAMED.resolve(namespace.name());
+        return Identity.NAMED.resolve(namespace.name());
     }
 
     /** Who is found attached to the host, in the box. */

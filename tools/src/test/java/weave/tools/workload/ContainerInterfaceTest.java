@@ -38,7 +38,7 @@ class ContainerInterfaceTest {
         box = NetworkNamespace.create("box");
         NetworkNamespace.join(host, "port", box, "eth0");
         box.ip("link set eth0 down");
-        namespace = Namespace.ofPath(ContainerFinder.NAMED.resolve(box.name()));
+        namespace = Namespace.ofPath(Identity.NAMED.resolve(box.name()));
         member = new ContainerInterface(namespace, "eth0", AddressTwins.NONE);
     }
 

@@ -35,7 +35,7 @@ class ContainerPlugTest {
         host.ip("link add weave type bridge");
         host.ip("link set weave up");
         box = NetworkNamespace.create("box");
-        Namespace namespace = Namespace.ofPath(ContainerFinder.NAMED.resolve(box.name()));
+        Namespace namespace = Namespace.ofPath(Identity.NAMED.resolve(box.name()));
         container = new Container("somebody", box.name(), 0, namespace, null);
         plug =
                 new ContainerPlug(
