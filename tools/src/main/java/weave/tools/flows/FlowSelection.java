@@ -11,7 +11,7 @@ import weave.core.policy.DomainPattern;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowQuery;
-import weave.tools.policy.PolicyControl;
+import weave.tools.policy.PolicyNamespaces;
 
 /**
  * Filters and groups one host's flows for a query. Verdicts are filtered after the merge, which
@@ -45,7 +45,7 @@ final class FlowSelection {
                 List.of(end.name(), end.displayName(), end.workload(), end.workloadName())
                                 .contains(text)
                         || end.kind() == FlowEnd.Kind.CONTAINER
-                                && text.equals(PolicyControl.DEFAULT_NAMESPACE + "/" + end.name());
+                                && text.equals(PolicyNamespaces.DEFAULT + "/" + end.name());
     }
 
     /**
@@ -121,7 +121,7 @@ final class FlowSelection {
         return namespace.isEmpty()
                 || end.group().equals(namespace)
                 || end.kind() == FlowEnd.Kind.CONTAINER
-                        && namespace.equals(PolicyControl.DEFAULT_NAMESPACE);
+                        && namespace.equals(PolicyNamespaces.DEFAULT);
     }
 
     /** The service map draws a domain name like a workload, which expands to its addresses. */

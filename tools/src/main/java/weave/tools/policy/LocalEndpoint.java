@@ -49,6 +49,6 @@ public record LocalEndpoint(int port, String ident, String name, List<AddressPre
     }
 
     String namespace() {
-        return isPod() ? name.substring(0, name.indexOf('/')) : PolicyControl.DEFAULT_NAMESPACE;
+        return isPod() ? name.substring(0, name.indexOf('/')) : PolicyNamespaces.DEFAULT;
     }
 }

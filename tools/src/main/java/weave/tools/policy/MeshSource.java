@@ -181,7 +181,7 @@ final class MeshSource implements PolicySource {
 
     private static Workload workload(weave.tools.workload.Workload remote) {
         return new Workload(
-                remote.isPod() ? remote.namespace() : PolicyControl.DEFAULT_NAMESPACE,
+                remote.isPod() ? remote.namespace() : PolicyNamespaces.DEFAULT,
                 HostSource.nameOr(remote.name(), remote.id()),
                 remote.labels(),
                 LocalEndpoint.prefixes(remote.addresses()),

@@ -159,7 +159,7 @@ public final class PolicyCheck implements PolicyFile.Listener {
     }
 
     private static Peer.Workloads subject(NamespacePolicy policy) {
-        Map<String, String> name = Map.of(PolicyControl.NAMESPACE_LABEL, policy.namespace());
+        Map<String, String> name = Map.of(PolicyNamespaces.NAME_LABEL, policy.namespace());
         return new Peer.Workloads(
                 policy.selector(),
                 Optional.of(new Selector(name, List.of(), List.of(), List.of())));

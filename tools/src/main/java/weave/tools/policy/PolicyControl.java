@@ -33,11 +33,6 @@ import weave.tools.support.task.Task;
  * </pre>
  */
 public final class PolicyControl implements AutoCloseable {
-    /** The namespace of containers and policies that do not specify one. */
-    public static final String DEFAULT_NAMESPACE = "default";
-
-    /** The label that holds a namespace's name; API servers before 1.21 did not set it. */
-    public static final String NAMESPACE_LABEL = "kubernetes.io/metadata.name";
 
     private static final Logger LOG = System.getLogger("weaved.policy");
     private static final String CANNOT_APPLY = "cannot apply policies; keeping the previous ones";

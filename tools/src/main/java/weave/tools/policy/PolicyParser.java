@@ -97,7 +97,7 @@ public final class PolicyParser {
                 metadata.find("namespace")
                         .map(PolicyField::text)
                         .filter(text -> !text.isEmpty())
-                        .orElse(PolicyControl.DEFAULT_NAMESPACE);
+                        .orElse(PolicyNamespaces.DEFAULT);
         String name = metadata.text("name");
         PolicyField spec =
                 object.withOwner(namespace + "/" + name)

@@ -1,8 +1,5 @@
 package weave.tools.policy;
 
-import static weave.tools.policy.PolicyControl.DEFAULT_NAMESPACE;
-import static weave.tools.policy.PolicyControl.NAMESPACE_LABEL;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,14 +53,14 @@ final class PolicyPlan {
     PolicyPlan(List<PolicySource> sources, Map<Integer, PortOccupant> occupants) {
         host = sources.stream().flatMap(one -> one.hostBehaviour().stream()).findFirst();
         PolicySource.Snapshot desired = read(sources, occupants);
-        Set<String> localNamespaces = new HashSet<>(Set.of(DEFAULT_NAMESPACE));
+        Set<String> localNamespaces = new HashSet<>(Set.of(PolicyNamespaces.DEFAULT));
         localByPort.values().forEach(one -> localNamespaces.add(one.namespace()));
         unknown.forEach(one -> localNamespaces.add(one.namespace()));
         Map<String, Map<String, String>> labels = new HashMap<>(desired.namespaces());
         Stream.concat(localNamespaces.stream(), workloads.stream().map(Workload::namespace))
                 .forEach(name -> labels.computeIfAbsent(name, PolicyPlan::nameLabel));
         namespaces = new HashMap<>(isInCluster() ? desired.namespaces() : labels);
-        namespaces.computeIfAbsent(DEFAULT_NAMESPACE, PolicyPlan::nameLabel);
+        namespaces.computeIfAbsent(PolicyNamespaces.DEFAULT, PolicyPlan::nameLabel);
 
         List<NamespacePolicy> expanded = Quarantine.expand(desired.policies(), localNamespaces);
         isTooLarge = PeerLimit.isExceeded(expanded, desired.tiered(), labels, localByPort.values());
@@ -131,7 +128,7 @@ final class PolicyPlan {
     }
 
     private static Map<String, String> nameLabel(String namespace) {
-        return Map.of(NAMESPACE_LABEL, namespace);
+        return Map.of(PolicyNamespaces.NAME_LABEL, namespace);
     }
 
     /** The same subjects and directions, with nothing allowed. */

@@ -45,7 +45,7 @@ public record SourceRules(boolean isStrict, List<Pattern> exemptions, List<Patte
             } else if (item.contains("/")) {
                 workloads.add(pattern(item));
             } else {
-                workloads.add(pattern(PolicyControl.DEFAULT_NAMESPACE + "/" + item));
+                workloads.add(pattern(PolicyNamespaces.DEFAULT + "/" + item));
                 ports.add(pattern(item));
             }
         }

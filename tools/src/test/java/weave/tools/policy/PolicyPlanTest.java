@@ -92,7 +92,7 @@ final class PolicyPlanTest {
 
     @Test
     void shouldBlockAnUnidentifiedContainerOnlyWhenATierMaySelectIt() {
-        ClusterRule rule = denyIn(PolicyControl.NAMESPACE_LABEL, "shop");
+        ClusterRule rule = denyIn(PolicyNamespaces.NAME_LABEL, "shop");
 
         assertEquals(new Sides(OPEN, CLOSED), ofUnknown(rule, "shop/web"));
         assertEquals(Sides.BOTH_OPEN, ofUnknown(rule, "blog/web"));
@@ -102,7 +102,7 @@ final class PolicyPlanTest {
 
     @Test
     void shouldSelectANamespaceByItsNameWhenThereIsNoCluster() {
-        assertNotEquals(Sides.BOTH_OPEN, ofWeb(denyIn(PolicyControl.NAMESPACE_LABEL, "shop")));
+        assertNotEquals(Sides.BOTH_OPEN, ofWeb(denyIn(PolicyNamespaces.NAME_LABEL, "shop")));
         assertEquals(Sides.BOTH_OPEN, ofWeb(denyIn("team", "red")));
     }
 

@@ -21,7 +21,7 @@ import weave.tools.flows.directory.ClusterMetadata.Pod;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.mesh.hosts.HostService;
 import weave.tools.policy.HostSource;
-import weave.tools.policy.PolicyControl;
+import weave.tools.policy.PolicyNamespaces;
 import weave.tools.workload.Workload;
 import weave.tools.workload.WorkloadRegistry;
 
@@ -144,8 +144,7 @@ public final class NetworkDirectory implements EndDirectory {
         Map<String, Map<String, String>> all =
                 new HashMap<>(cluster.map(ClusterMetadata::namespaces).orElse(Map.of()));
         all.computeIfAbsent(
-                PolicyControl.DEFAULT_NAMESPACE,
-                name -> Map.of(PolicyControl.NAMESPACE_LABEL, name));
+                PolicyNamespaces.DEFAULT, name -> Map.of(PolicyNamespaces.NAME_LABEL, name));
         return all;
     }
 }

@@ -23,7 +23,7 @@ import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.policy.ReplayedPolicies.Assumption;
 import weave.tools.mesh.hosts.KnownHosts;
 import weave.tools.policy.NodeSource;
-import weave.tools.policy.PolicyControl;
+import weave.tools.policy.PolicyNamespaces;
 
 /** Evaluates observed flows as the hosts would if they enforced only the given policies. */
 public final class FlowReplay {
@@ -67,7 +67,7 @@ public final class FlowReplay {
         Map<String, Map<String, String>> namespaces = new HashMap<>(inventory.namespaces());
         for (WorkloadId id : inventory.replicas().keySet()) {
             namespaces.putIfAbsent(
-                    id.namespace(), Map.of(PolicyControl.NAMESPACE_LABEL, id.namespace()));
+                    id.namespace(), Map.of(PolicyNamespaces.NAME_LABEL, id.namespace()));
         }
         this.policies = new ReplayedPolicies(tiered, policies, namespaces);
     }

@@ -13,7 +13,7 @@ import weave.core.policy.Workload;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowReport;
-import weave.tools.policy.PolicyControl;
+import weave.tools.policy.PolicyNamespaces;
 
 /** The containers of a report as policies see them: the running ones, and those that have ended. */
 final class Inventory {
@@ -28,7 +28,7 @@ final class Inventory {
 
     Inventory(FlowReport report) {
         namespaces = new HashMap<>(report.namespaces());
-        addNamespace(PolicyControl.DEFAULT_NAMESPACE);
+        addNamespace(PolicyNamespaces.DEFAULT);
         isCluster =
                 namespaces.containsKey(SYSTEM_NAMESPACE)
                         || report.inventory().stream()
@@ -60,7 +60,7 @@ final class Inventory {
     }
 
     private void addNamespace(String name) {
-        namespaces.putIfAbsent(name, Map.of(PolicyControl.NAMESPACE_LABEL, name));
+        namespaces.putIfAbsent(name, Map.of(PolicyNamespaces.NAME_LABEL, name));
     }
 
     /** A container's name is unique only on its host. */

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Direction;
 import weave.core.policy.PortSet;
-import weave.tools.policy.PolicyControl;
+import weave.tools.policy.PolicyNamespaces;
 import weave.tools.support.TerminalText;
 
 /**
@@ -198,7 +198,7 @@ final class PolicyYaml {
     }
 
     private static String named(String namespace) {
-        return "{" + matchLabels(Map.of(PolicyControl.NAMESPACE_LABEL, namespace)) + "}";
+        return "{" + matchLabels(Map.of(PolicyNamespaces.NAME_LABEL, namespace)) + "}";
     }
 
     private static String selector(PodSelector selector) {

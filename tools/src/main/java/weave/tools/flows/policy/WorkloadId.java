@@ -2,7 +2,7 @@ package weave.tools.flows.policy;
 
 import java.util.Comparator;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.policy.PolicyControl;
+import weave.tools.policy.PolicyNamespaces;
 
 /** Identifies the replicas of one workload. */
 record WorkloadId(String namespace, String group, String name, String ownerKind)
@@ -16,7 +16,7 @@ record WorkloadId(String namespace, String group, String name, String ownerKind)
     static WorkloadId of(FlowEnd container) {
         boolean isPod = container.kind() == FlowEnd.Kind.POD;
         return new WorkloadId(
-                isPod ? container.group() : PolicyControl.DEFAULT_NAMESPACE,
+                isPod ? container.group() : PolicyNamespaces.DEFAULT,
                 container.group(),
                 container.workload(),
                 container.ownerKind());

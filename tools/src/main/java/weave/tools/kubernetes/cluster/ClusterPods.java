@@ -14,7 +14,7 @@ import weave.tools.flows.directory.ClusterMetadata.Pod;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.ObjectCache;
 import weave.tools.kubernetes.api.ObjectWatch;
-import weave.tools.policy.PolicyControl;
+import weave.tools.policy.PolicyNamespaces;
 
 /**
  * Watches the cluster's pods and namespaces, once for both network policy and flows. No request is
@@ -50,7 +50,7 @@ public final class ClusterPods {
     private static Map<String, Map<String, String>> byName(Stream<Map<String, String>> all) {
         return all.collect(
                 Collectors.toUnmodifiableMap(
-                        labels -> labels.get(PolicyControl.NAMESPACE_LABEL), labels -> labels));
+                        labels -> labels.get(PolicyNamespaces.NAME_LABEL), labels -> labels));
     }
 
     /**

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import weave.tools.kubernetes.api.ObjectWatch;
-import weave.tools.policy.PolicyControl;
+import weave.tools.policy.PolicyNamespaces;
 
 /** Parses a Namespace into its labels, which always include one with the namespace's name. */
 final class NamespaceParser {
@@ -25,7 +25,7 @@ final class NamespaceParser {
             throws IOException {
         ObjectMeta metadata = ObjectMeta.ofObject(in, interner, _ -> {});
         Map<String, String> labels = new HashMap<>(metadata.labels());
-        labels.put(PolicyControl.NAMESPACE_LABEL, metadata.name());
+        labels.put(PolicyNamespaces.NAME_LABEL, metadata.name());
         return metadata.item(Optional.of(Map.copyOf(labels)));
     }
 }
