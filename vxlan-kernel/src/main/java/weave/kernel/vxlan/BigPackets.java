@@ -56,11 +56,11 @@ final class BigPackets {
     }
 
     /** Counts a frame for a neighbour if its IP packet exceeds 64 KB. */
-    static void count(BpfAssembler asm, DatapathMaps maps) {
+    static void count(DatapathWriter out) {
         String done = "big packet counted";
-        asm.load32(R2, R6, SkBuff.LEN_OFFSET)
+        out.asm.load32(R2, R6, SkBuff.LEN_OFFSET)
                 .jumpIf(R2, LESS_OR_EQUAL, Ethernet.HEADER_LENGTH + IP_LENGTH_MAX, done)
                 .mov(R1, 0);
-        Snippets.count(asm, maps.bigTraffic(), R6, R1, DatapathMaps.SENT_FRAMES, done);
+        out.count(out.maps.bigTraffic(), R6, R1, DatapathMaps.SENT_FRAMES, done);
     }
 }

@@ -23,23 +23,23 @@ final class CountCode {
     private CountCode() {}
 
     /** Counts a container's frame for the next hop to the peer with this short id. */
-    static void sent(BpfAssembler asm, DatapathMaps maps, Register destination) {
+    static void sent(DatapathWriter out, Register destination) {
         String done = "sent counted";
-        Snippets.element(asm, maps.peers(), destination, done);
-        asm.load32(R3, R0, DatapathMaps.PEER_NEXT_HOP);
-        Snippets.element(asm, maps.counts(), R3, done);
+        out.element(out.maps.peers(), destination, done);
+        out.asm.load32(R3, R0, DatapathMaps.PEER_NEXT_HOP);
+        out.element(out.maps.counts(), R3, done);
         // Without a count, round down here and up at the receiver, so that no loss is invented.
-        segments(asm, false);
-        add(asm, DatapathMaps.COUNT_SENT).label(done);
+        segments(out.asm, false);
+        add(out.asm, DatapathMaps.COUNT_SENT).label(done);
     }
 
     /** Counts a frame for the peer at which it entered the overlay. */
-    static void received(BpfAssembler asm, DatapathMaps maps, Register source) {
+    static void received(DatapathWriter out, Register source) {
         String done = "received counted";
-        Snippets.element(asm, maps.counts(), source, done);
-        segments(asm, true);
-        add(asm, DatapathMaps.COUNT_RECEIVED).load32(R2, R6, SkBuff.LEN_OFFSET);
-        add(asm, DatapathMaps.COUNT_BYTES).label(done);
+        out.element(out.maps.counts(), source, done);
+        segments(out.asm, true);
+        add(out.asm, DatapathMaps.COUNT_RECEIVED).load32(R2, R6, SkBuff.LEN_OFFSET);
+        add(out.asm, DatapathMaps.COUNT_BYTES).label(done);
     }
 
     /** Loads the packet's number of segments into R2. */

@@ -20,18 +20,18 @@ final class DeliveryProgram {
     private DeliveryProgram() {}
 
     static BpfCode assemble(DatapathMaps maps, LifeSign daemon, GuardCall guard, int keyLength) {
-        BpfAssembler asm = new BpfAssembler();
-        asm.mov(R6, R1);
+        DatapathWriter out = new DatapathWriter(maps);
+        BpfAssembler asm = out.asm.mov(R6, R1);
         Snippets.steeredSource(asm, R6, R8, "drop");
         Snippets.ethernet(asm, R6, R9, "drop");
         Snippets.destinationMac(asm, R7, R9);
-        Snippets.findMac(asm, maps, R7, "unknown");
+        out.findMac(R7, "unknown");
         Snippets.macKind(asm, R7, "kind");
         asm.load32(R9, R0, DatapathMaps.MAC_TARGET);
-        Snippets.count(asm, maps, R6, R8, DatapathMaps.RECEIVED_FRAMES, "counted");
-        CountCode.received(asm, maps, R8);
-        PortDelivery.fromVxlan(asm, maps, daemon, guard);
-        ProbeCode.receive(asm.label("unknown"), maps, daemon, keyLength, "drop");
+        out.count(R6, R8, DatapathMaps.RECEIVED_FRAMES, "counted");
+        CountCode.received(out, R8);
+        PortDelivery.fromVxlan(out, daemon, guard);
+        ProbeCode.receive(out.label("unknown"), daemon, keyLength, "drop");
         return asm.label("drop").mov(R0, TC_ACT_SHOT).exit().assemble();
     }
 }

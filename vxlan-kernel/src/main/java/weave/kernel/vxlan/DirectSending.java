@@ -10,7 +10,6 @@ import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.NetworkOrder.network32;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R4;
@@ -27,6 +26,7 @@ import weave.core.frame.Udp;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfConstants;
 import weave.linux.bpf.Label;
+import weave.linux.bpf.Location;
 import weave.linux.bpf.Register;
 import weave.linux.bpf.SkBuff;
 import weave.linux.socket.SocketConstants;
@@ -43,12 +43,7 @@ import weave.linux.socket.SocketConstants;
  * </pre>
  *
  * Other frames go by the VXLAN device: those that are to be encrypted, are not IP, have a VLAN tag
- * or are too long, and all after the {@link BypassLease}. On the stack it uses, besides the place
- * of {@link Snippets#TUNNEL_KEY}:
- *
- * <pre>
- *   -80 the frame's first 16 bytes   -84 its hash
- * </pre>
+ * or are too long, and all after the {@link BypassLease}.
  */
 final class DirectSending {
     static final int TTL = 64;
@@ -76,16 +71,9 @@ final class DirectSending {
                     | BpfConstants.BPF_F_ADJ_ROOM_ENCAP_L2_ETH
                     | (long) Ethernet.HEADER_LENGTH << BpfConstants.BPF_ADJ_ROOM_ENCAP_L2_SHIFT;
 
-    private static final int FIRST_BYTES = -80;
     private static final int FIRST_BYTES_LENGTH = 16;
-    private static final int HASH = -84;
 
-    /**
-     * The place of {@code struct bpf_redir_neigh}: the address family, and an address with room for
-     * IPv6.
-     */
-    private static final int NEXT_HOP = Snippets.TUNNEL_KEY;
-
+    /** {@code struct bpf_redir_neigh}: the address family, and an address with room for IPv6. */
     private static final int NEXT_HOP_LENGTH = 20;
 
     /**
@@ -96,26 +84,29 @@ final class DirectSending {
 
     private static final int PORTS = 28_232;
 
+    private final DatapathWriter out;
     private final BpfAssembler asm;
-    private final DatapathMaps maps;
     private final Register context;
     private final Register neighbour;
     private final Register tunnelId;
     private final Register length;
+    private final Location firstBytes;
+    private final Location hash;
 
     private DirectSending(
-            BpfAssembler asm,
-            DatapathMaps maps,
+            DatapathWriter out,
             Register context,
             Register neighbour,
             Register tunnelId,
             Register length) {
-        this.asm = asm;
-        this.maps = maps;
+        this.out = out;
+        this.asm = out.asm;
         this.context = context;
         this.neighbour = neighbour;
         this.tunnelId = tunnelId;
         this.length = length;
+        this.firstBytes = out.stack.allocate(FIRST_BYTES_LENGTH);
+        this.hash = out.stack.allocate(Integer.BYTES);
     }
 
     /**
@@ -126,25 +117,25 @@ final class DirectSending {
      * @param length a free register, for the length of the frame
      */
     static void assemble(
-            BpfAssembler asm,
-            DatapathMaps maps,
+            DatapathWriter out,
             Register context,
             Register neighbour,
             Register tunnelId,
             Register length) {
-        DirectSending sending = new DirectSending(asm, maps, context, neighbour, tunnelId, length);
+        BpfAssembler asm = out.asm;
+        DirectSending sending = new DirectSending(out, context, neighbour, tunnelId, length);
         sending.decide();
-        maps.routing()
+        out.maps.routing()
                 .ifPresent(routing -> {
                     assert context == R6 && length == R7 && tunnelId == R8 && neighbour == R9;
-                    RoutedSending.assemble(asm, routing);
+                    RoutedSending.assemble(out, routing);
                     asm.load32(length, context, SkBuff.LEN_OFFSET);
                 });
-        BigPackets.jumpIfTooLong(asm, maps, "by device");
+        BigPackets.jumpIfTooLong(asm, out.maps, "by device");
         Label watched = new Label("output rules are watched");
-        BypassLease.jumpIfValid(asm, maps, watched);
+        BypassLease.jumpIfValid(asm, out.maps, watched);
         asm.jump("by device").label(watched);
-        OuterClass.readInner(asm, context);
+        OuterClass.readInner(out, context);
         sending.makeRoom();
         sending.writeIp();
         sending.writeUdp();
@@ -181,12 +172,12 @@ final class DirectSending {
     private void makeRoom() {
         packet(FIRST_BYTES_LENGTH, "by device");
         asm.load64(R2, R1, 0)
-                .store64(R10, FIRST_BYTES, R2)
+                .store(firstBytes.slice(0, Long.BYTES), R2)
                 .load64(R2, R1, Long.BYTES)
-                .store64(R10, FIRST_BYTES + Long.BYTES, R2)
+                .store(firstBytes.slice(Long.BYTES, Long.BYTES), R2)
                 .mov(R1, context)
                 .call(BPF_FUNC_get_hash_recalc)
-                .store32(R10, HASH, R0)
+                .store(hash, R0)
                 .mov(R1, context)
                 .mov(R2, INNER)
                 .mov(R3, BpfConstants.BPF_ADJ_ROOM_MAC)
@@ -202,7 +193,7 @@ final class DirectSending {
     }
 
     private void writeIp() {
-        OuterClass.load(asm, maps, neighbour);
+        OuterClass.load(out, neighbour);
         BigPackets.toLengthField(asm.mov(R3, length).add(R3, FROM_IP), R3);
         asm.load32(R4, neighbour, DatapathMaps.NEIGHBOUR_SUM).add(R4, R2).add(R4, R3);
         fold();
@@ -232,7 +223,7 @@ final class DirectSending {
     }
 
     private void writeUdp() {
-        asm.load32(R4, R10, HASH)
+        asm.load(R4, hash)
                 .mul(R4, PORTS)
                 .shiftRight(R4, Integer.SIZE)
                 .add(R4, PORT_MIN)
@@ -255,30 +246,30 @@ final class DirectSending {
                 .shiftLeft(R4, VxlanLayout.VNI_SHIFT)
                 .bigEndian32(R4)
                 .store32(R1, VXLAN + VxlanLayout.VNI_OFFSET, R4)
-                .load64(R4, R10, FIRST_BYTES)
+                .load(R4, firstBytes.slice(0, Long.BYTES))
                 .store64(R1, INNER, R4)
-                .load32(R4, R10, FIRST_BYTES + 8)
+                .load(R4, firstBytes.slice(8, Integer.BYTES))
                 .store32(R1, INNER + 8, R4)
-                .load16(R4, R10, FIRST_BYTES + 12)
+                .load(R4, firstBytes.slice(12, Short.BYTES))
                 .store16(R1, INNER + 12, R4);
     }
 
     private void leave() {
+        Location nextHop = out.stack.allocate(NEXT_HOP_LENGTH);
         for (int offset = 0; offset < NEXT_HOP_LENGTH; offset += Integer.BYTES) {
-            asm.store32(R10, NEXT_HOP + offset, 0);
+            asm.store(nextHop.slice(offset, Integer.BYTES), 0);
         }
-        asm.store32(R10, NEXT_HOP, SocketConstants.AF_INET)
+        asm.store(nextHop.slice(0, Integer.BYTES), SocketConstants.AF_INET)
                 .load32(R1, neighbour, DatapathMaps.NEIGHBOUR_NEXT_HOP)
                 .bigEndian32(R1)
-                .store32(R10, NEXT_HOP + Integer.BYTES, R1)
+                .store(nextHop.slice(Integer.BYTES, Integer.BYTES), R1)
                 // The mark that the packet came in with is not for the way out, nor is it on the
                 // way by the VXLAN device.
                 .mov(R1, 0)
                 .store32(context, SkBuff.MARK_OFFSET, R1);
         Snippets.clearTag(asm, context);
         asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_LINK)
-                .mov(R2, R10)
-                .add(R2, NEXT_HOP)
+                .address(R2, nextHop)
                 .mov(R3, NEXT_HOP_LENGTH)
                 .mov(R4, 0)
                 .call(BPF_FUNC_redirect_neigh)

@@ -6,7 +6,6 @@ import static weave.linux.bpf.BpfHelpers.BPF_FUNC_clone_redirect;
 import static weave.linux.bpf.Condition.GREATER_OR_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R6;
@@ -18,6 +17,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfMap;
+import weave.linux.bpf.Location;
 import weave.linux.bpf.SkBuff;
 
 /**
@@ -40,9 +40,6 @@ final class FloodList {
 
     private static final int SHORT_IDS = 8;
     static final int LENGTH = SHORT_IDS + PEERS_MAX * Short.BYTES;
-
-    /** Its place on the stack. */
-    private static final int TUNNEL_ID = -68;
 
     private FloodList() {}
 
@@ -68,30 +65,32 @@ final class FloodList {
      *
      * @param count {@link #KERNEL_ONLY} or {@link #ALL}
      */
-    static void assemble(BpfAssembler asm, DatapathMaps maps, int count, int keyLength) {
-        OuterClass.readInner(asm, R6);
+    static void assemble(DatapathWriter out, int count, int keyLength) {
+        BpfAssembler asm = out.asm;
+        Location tunnelId = out.stack.allocate(Integer.BYTES);
+        OuterClass.readInner(out, R6);
         asm.load32(R8, R6, SkBuff.MARK_OFFSET)
                 .mov(R7, 0)
                 .label("next copy")
                 .jumpIf(R7, GREATER_OR_EQUAL, PEERS_MAX, "flooded")
-                .loadMapValue(R1, maps.flood(), 0)
+                .loadMapValue(R1, out.maps.flood(), 0)
                 .load32(R2, R1, count)
                 .jumpIf(R7, GREATER_OR_EQUAL, R2, "flooded")
                 .add(R1, R7)
                 .add(R1, R7)
                 .load16(R9, R1, SHORT_IDS)
                 .add(R7, 1);
-        Snippets.tunnelIdTo(asm, maps, R9, R2);
-        asm.store32(R10, TUNNEL_ID, R2);
+        Snippets.tunnelIdTo(asm, out.maps, R9, R2);
+        asm.store(tunnelId, R2);
         // Branches that rejoin in this loop can take Linux 5.10's verifier past its limit. So
         // steps that cannot fail leave the loop, and next hop 0 is looked up too: it never carries.
 
-        Snippets.element(asm, maps.peers(), R9, "flooded");
+        out.element(out.maps.peers(), R9, "flooded");
         asm.load32(R9, R0, DatapathMaps.PEER_NEXT_HOP);
-        Snippets.element(asm, maps.neighbours(), R9, "flooded");
-        asm.mov(R9, R0).load32(R2, R10, TUNNEL_ID);
+        out.element(out.maps.neighbours(), R9, "flooded");
+        asm.mov(R9, R0).load(R2, tunnelId);
 
-        Snippets.setTunnel(asm, maps, R6, R9, R2, keyLength, "flooded");
+        out.setTunnel(R6, R9, R2, keyLength, "flooded");
         // Unless the neighbour carries, the device is 0, for which the kernel makes no copy.
         Snippets.loadIsSet(asm, R3, R9, DatapathMaps.NEIGHBOUR_CARRIES);
         asm.mov(R1, R6)

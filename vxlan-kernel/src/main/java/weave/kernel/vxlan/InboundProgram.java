@@ -5,7 +5,6 @@ import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R6;
 import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R8;
@@ -16,6 +15,7 @@ import weave.core.fastdp.VxlanLayout;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfTunnelKey;
+import weave.linux.bpf.Location;
 
 /**
  * The BPF program for frames from a neighbour, which go to a container or on to another neighbour.
@@ -28,17 +28,7 @@ import weave.linux.bpf.BpfTunnelKey;
  * itself and passes the frame to the bridge. It also responds to probes.
  */
 final class InboundProgram {
-    private static final int TUNNEL_ID = Snippets.TUNNEL_KEY + BpfTunnelKey.TUNNEL_ID_OFFSET;
-
-    /**
-     * The places on the stack where the tunnel id and the address are saved, as the tunnel key is
-     * overwritten.
-     */
-    private static final int SAVED_TUNNEL_ID = -68;
-
-    private static final int SAVED_REMOTE_IP = -72;
-    private static final int SAVED_SOURCE = -80;
-
+    private final DatapathWriter out;
     private final BpfAssembler asm;
     private final DatapathMaps maps;
     private final int udpPort;
@@ -46,13 +36,20 @@ final class InboundProgram {
     private final LifeSign daemon;
     private final GuardCall guard;
 
-    private InboundProgram(
-            BpfAssembler asm, DatapathMaps maps, LifeSign daemon, GuardCall guard, int udpPort) {
-        this.asm = asm;
-        this.maps = maps;
+    /** Copies from the tunnel key, which is overwritten. */
+    private final Location savedTunnelId;
+
+    private final Location savedRemoteIp;
+
+    private InboundProgram(DatapathWriter out, LifeSign daemon, GuardCall guard, int udpPort) {
+        this.out = out;
+        this.asm = out.asm;
+        this.maps = out.maps;
         this.daemon = daemon;
         this.guard = guard;
         this.udpPort = udpPort;
+        this.savedTunnelId = out.stack.allocate(Integer.BYTES);
+        this.savedRemoteIp = out.stack.allocate(Integer.BYTES);
     }
 
     /**
@@ -61,14 +58,15 @@ final class InboundProgram {
      */
     static BpfCode assemble(
             DatapathMaps maps, LifeSign daemon, GuardCall guard, int udpPort, int keyLength) {
-        BpfAssembler asm = new BpfAssembler();
-        InboundProgram program = new InboundProgram(asm, maps, daemon, guard, udpPort);
+        DatapathWriter out = new DatapathWriter(maps);
+        BpfAssembler asm = out.asm;
+        InboundProgram program = new InboundProgram(out, daemon, guard, udpPort);
         maps.routing().ifPresent(routing -> CaptureMirror.publish(asm, routing));
         program.identify(keyLength);
         program.findPort();
         program.deliver();
-        ProbeCode.receive(asm.label("miss"), maps, daemon, keyLength, "no probe");
-        ProbeCode.receiveFromSuspended(asm.label("unknown peer"), maps);
+        ProbeCode.receive(out.label("miss"), daemon, keyLength, "no probe");
+        ProbeCode.receiveFromSuspended(out.label("unknown peer"));
         asm.label("no probe");
         program.handleMiss();
         program.learn();
@@ -81,17 +79,16 @@ final class InboundProgram {
      * Writes the part of an uplink's program that handles directly routed packets like frames from
      * VXLAN. All other packets continue after it. Writes nothing without direct routing.
      */
-    static void assembleRouted(
-            BpfAssembler asm, DatapathMaps maps, LifeSign daemon, GuardCall guard, int udpPort) {
-        maps.routing()
-                .ifPresent(new InboundProgram(asm, maps, daemon, guard, udpPort)::receiveRouted);
+    static void assembleRouted(DatapathWriter out, LifeSign daemon, GuardCall guard, int udpPort) {
+        InboundProgram program = new InboundProgram(out, daemon, guard, udpPort);
+        out.maps.routing().ifPresent(program::receiveRouted);
     }
 
     private void receiveRouted(RoutingMaps routing) {
-        RoutedReceiving.assemble(asm, routing, "not routed");
-        asm.load32(R1, R9, RoutingMaps.ROUTE_REMOTE_IP).store32(R10, SAVED_REMOTE_IP, R1);
-        loadTunnelIdToSelf().store32(R10, SAVED_TUNNEL_ID, R7);
-        CountCode.received(asm, maps, R8);
+        RoutedReceiving.assemble(out, routing, "not routed");
+        asm.load32(R1, R9, RoutingMaps.ROUTE_REMOTE_IP).store(savedRemoteIp, R1);
+        loadTunnelIdToSelf().store(savedTunnelId, R7);
+        CountCode.received(out, R8);
         requireKnownSource("drop");
         Snippets.ethernet(asm, R6, R9, "drop");
         findPort();
@@ -112,7 +109,7 @@ final class InboundProgram {
     }
 
     private void requireKnownSource(String unknown) {
-        Snippets.element(asm, maps.peers(), R8, "drop");
+        out.element(maps.peers(), R8, "drop");
         asm.load32(R1, R0, DatapathMaps.PEER_KNOWN).jumpIf(R1, EQUAL, 0, unknown);
     }
 
@@ -121,27 +118,29 @@ final class InboundProgram {
      * tunnel id and R9 the frame.
      */
     private void identify(int keyLength) {
-        TunnelAddresses.receive(asm.mov(R6, R1), maps, keyLength, "drop");
-        asm.store32(R10, SAVED_REMOTE_IP, R1);
-        TaggedEcn.decapsulate(asm);
-        asm.load32(R7, R10, TUNNEL_ID).jumpIf(R7, NOT_EQUAL, SteeringProgram.PLAIN_ID, "named");
+        asm.mov(R6, R1);
+        TunnelAddresses.receive(out, keyLength, "drop");
+        asm.store(savedRemoteIp, R1);
+        TaggedEcn.decapsulate(out);
+        asm.load(R7, out.tunnelKey.slice(BpfTunnelKey.TUNNEL_ID_OFFSET, Integer.BYTES))
+                .jumpIf(R7, NOT_EQUAL, SteeringProgram.PLAIN_ID, "named");
         // The packet was steered to the plain device, but somebody has taken its socket away.
         Snippets.steeredSource(asm, R6, R8, "named");
-        loadTunnelIdToSelf().label("named").store32(R10, SAVED_TUNNEL_ID, R7);
-        SenderCheck.verify(asm, maps, SAVED_REMOTE_IP, "upcall", "drop");
+        loadTunnelIdToSelf().label("named").store(savedTunnelId, R7);
+        SenderCheck.verify(out, savedRemoteIp, "upcall", "drop");
         Snippets.ethernet(asm, R6, R9, "drop");
         // Heartbeats have no MAC addresses.
         Snippets.jumpUnlessZeroHeader(asm, R9, "no heartbeat");
-        ProbeCode.recognise(asm, 0, "upcall");
+        ProbeCode.recognise(out, 0, "upcall");
         asm.jump("frame or probe")
                 .label("no heartbeat")
                 .mov(R8, R7)
                 .and(R8, VxlanLayout.SHORT_ID_MASK);
-        CountCode.received(asm, maps, R8);
+        CountCode.received(out, R8);
         asm.label("frame or probe")
                 .mov(R8, R7)
                 .and(R8, VxlanLayout.SHORT_ID_MASK)
-                .store64(R10, SAVED_SOURCE, R8)
+                .store(out.stack.allocate(Long.BYTES), R8)
                 .loadMapValue(R1, maps.settings(), 0)
                 .load32(R1, R1, DatapathMaps.SELF)
                 .jumpIf(R1, EQUAL, R8, "drop")
@@ -156,24 +155,24 @@ final class InboundProgram {
         Snippets.destinationMac(asm, R7, R9);
         asm.jumpIf(R7, ANY_BIT_OF, Snippets.MULTICAST, "miss");
         Snippets.sourceMac(asm, R9, R9);
-        Snippets.findMac(asm, maps, R9, "miss");
+        out.findMac(R9, "miss");
         asm.load32(R1, R0, DatapathMaps.MAC_KIND)
                 .jumpIf(R1, NOT_EQUAL, DatapathMaps.REMOTE, "miss")
                 .load32(R1, R0, DatapathMaps.MAC_TARGET)
                 .jumpIf(R1, NOT_EQUAL, R8, "miss");
-        Snippets.findMac(asm, maps, R7, "miss");
+        out.findMac(R7, "miss");
         Snippets.macKind(asm, R7, "kind");
         asm.load32(R9, R0, DatapathMaps.MAC_TARGET).jumpIf(R7, EQUAL, DatapathMaps.REMOTE, "miss");
     }
 
     private void deliver() {
-        Snippets.count(asm, maps, R6, R8, DatapathMaps.RECEIVED_FRAMES, "counted");
-        PortDelivery.fromVxlan(asm, maps, daemon, guard);
+        out.count(R6, R8, DatapathMaps.RECEIVED_FRAMES, "counted");
+        PortDelivery.fromVxlan(out, daemon, guard);
     }
 
     /** Handles a frame for us that the entries do not cover. R8 is the short id of its source. */
     private void handleMiss() {
-        Snippets.element(asm, maps.peers(), R8, "drop");
+        out.element(maps.peers(), R8, "drop");
         asm.load32(R1, R0, DatapathMaps.PEER_KNOWN)
                 .jumpIf(R1, ANY_BIT_OF, DatapathMaps.KERNEL_ONLY, "learn");
         callUserSpace();
@@ -184,29 +183,29 @@ final class InboundProgram {
         Snippets.ethernet(asm.label("learn"), R6, R9, "drop");
         Snippets.sourceMac(asm, R9, R9);
         asm.jumpIf(R9, EQUAL, 0, "drop").jumpIf(R9, ANY_BIT_OF, Snippets.MULTICAST, "drop");
-        MacMoves.learnUnlessLocal(asm, maps);
-        Snippets.count(asm, maps, R6, R8, DatapathMaps.RECEIVED_FRAMES, "learned and counted");
+        MacMoves.learnUnlessLocal(out);
+        out.count(R6, R8, DatapathMaps.RECEIVED_FRAMES, "learned and counted");
         daemon.whileAlive(asm, R6, LifeSign.INTO_BRIDGE);
-        MacMoves.replaceLocal(asm, maps);
-        PortDelivery.intoStandIn(asm, maps);
+        MacMoves.replaceLocal(out);
+        PortDelivery.intoStandIn(out);
     }
 
     /** Relays a frame to the peer whose short id is in R7, but never back to where it came from. */
     private void relay(int keyLength) {
         asm.label("relay");
         requireKnownSource("drop");
-        Snippets.element(asm, maps.peers(), R7, "drop");
+        out.element(maps.peers(), R7, "drop");
         asm.load32(R9, R0, DatapathMaps.PEER_NEXT_HOP).jumpIf(R9, EQUAL, 0, "upcall");
-        Snippets.element(asm, maps.neighbours(), R9, "upcall");
+        out.element(maps.neighbours(), R9, "upcall");
         asm.mov(R9, R0)
                 .load32(R1, R9, DatapathMaps.NEIGHBOUR_CARRIES)
                 .jumpIf(R1, NOT_EQUAL, DatapathMaps.CARRYING, "upcall")
-                .load32(R1, R10, SAVED_REMOTE_IP);
-        TunnelAddresses.jumpIfFrom(asm, maps, R9, "upcall");
-        Snippets.count(asm, maps, R6, R8, DatapathMaps.RECEIVED_FRAMES, "relayed from");
-        Snippets.count(asm, maps, R6, R7, DatapathMaps.SENT_FRAMES, "relayed");
-        asm.load32(R8, R10, SAVED_TUNNEL_ID);
-        Snippets.send(asm, maps, R6, R9, R8, keyLength, "upcall");
+                .load(R1, savedRemoteIp);
+        TunnelAddresses.jumpIfFrom(out, R9, "upcall");
+        out.count(R6, R8, DatapathMaps.RECEIVED_FRAMES, "relayed from");
+        out.count(R6, R7, DatapathMaps.SENT_FRAMES, "relayed");
+        asm.load(R8, savedTunnelId);
+        out.send(R6, R9, R8, keyLength, "upcall");
     }
 
     private void upcall() {
@@ -216,9 +215,9 @@ final class InboundProgram {
 
     /** Ends the program with an upcall; continues if no daemon runs. */
     private void callUserSpace() {
-        asm.load32(R1, R10, SAVED_TUNNEL_ID)
+        asm.load(R1, savedTunnelId)
                 .store32(R6, UpcallProgram.TUNNEL_ID, R1)
-                .load32(R1, R10, SAVED_REMOTE_IP)
+                .load(R1, savedRemoteIp)
                 .store32(R6, UpcallProgram.REMOTE_IP, R1)
                 .mov(R1, udpPort)
                 .store32(R6, UpcallProgram.UDP_PORT, R1);

@@ -44,34 +44,36 @@ final class OutboundProgram {
      * @param keyLength the length of a tunnel key for this kernel
      */
     static BpfCode assembleForTap(DatapathMaps maps, int keyLength) {
-        BpfAssembler asm = new BpfAssembler().mov(R6, R1);
-        dropIfFrom(Snippets.loadStandIn(asm, maps, "drop"));
-        findSourceAtExit(asm, maps, "unknown source");
+        DatapathWriter out = new DatapathWriter(maps);
+        BpfAssembler asm = out.asm.mov(R6, R1);
+        dropIfFrom(out.loadStandIn("drop"));
+        findSourceAtExit(out, "unknown source");
         // The address has just moved here. Peers without a daemon learn that only from this frame.
         asm.load32(R1, R0, DatapathMaps.MAC_KIND).jumpIf(R1, EQUAL, DatapathMaps.REMOTE, "flood");
-        requireRemoteDestination(asm, maps);
-        jumpIfCarried(loadNextHop(asm, maps), maps, "carried").jump("pass");
-        count(asm.label("carried"), maps).jump("addressed").label("unknown source");
+        requireRemoteDestination(out);
+        jumpIfCarried(loadNextHop(out).asm, maps, "carried").jump("pass");
+        count(out.label("carried")).asm.jump("addressed").label("unknown source");
         // The bridge forwards no frame without a source address, so containers cannot send probes.
-        ProbeCode.recognise(asm, 0, "flood");
-        ProbeCode.loadTarget(asm, R8);
-        ProbeCode.loadPath(asm, R1);
+        ProbeCode.recognise(out, 0, "flood");
+        ProbeCode.loadTarget(out, R8);
+        ProbeCode.loadPath(out, R1);
         asm.loadMapValue(R9, maps.trial(), 0)
                 .jumpIf(R1, NOT_EQUAL, ProbeFrame.CURRENT_PATH, "addressed");
-        Snippets.findNextHop(asm, maps, R8, "drop");
-        send(asm.label("addressed"), maps, keyLength);
+        out.findNextHop(R8, "drop");
+        send(out.label("addressed"), keyLength);
         // A probe that could not be sent is not for user space.
-        ProbeCode.recognise(asm, 0, "done");
+        ProbeCode.recognise(out, 0, "done");
         asm.jump("drop");
-        flood(asm, maps, FloodList.KERNEL_ONLY, keyLength);
+        flood(out, FloodList.KERNEL_ONLY, keyLength);
         return end(asm.label("done"), TC_ACT_UNSPEC);
     }
 
     /** The program for a container's port; frames left to user space go to {@code tap} first. */
     static BpfCode assembleForPort(
             DatapathMaps maps, LifeSign daemon, TapBypass tap, GuardCall guard, int keyLength) {
-        BpfAssembler asm = new BpfAssembler().mov(R6, R1);
-        findSource(asm, maps);
+        DatapathWriter out = new DatapathWriter(maps);
+        BpfAssembler asm = out.asm.mov(R6, R1);
+        findSource(out);
         Snippets.macKind(asm, R8, "source kind");
         asm.jumpIf(R8, EQUAL, DatapathMaps.LOCAL_BRIDGE, "bridge")
                 .load32(R1, R0, DatapathMaps.MAC_TARGET)
@@ -83,35 +85,37 @@ final class OutboundProgram {
         PortDelivery.requireVerdict(asm, "bridge");
         asm.mov(R8, DatapathMaps.LOCAL_GUARDED).label("allowed");
         PortDelivery.jumpIfMustCross(asm, "bridge");
-        Snippets.findMac(asm, maps, R7, "pass");
+        out.findMac(R7, "pass");
         asm.load32(R7, R0, DatapathMaps.MAC_KIND)
                 .jumpIf(R7, EQUAL, DatapathMaps.REMOTE, "remote")
                 .jumpIf(R8, NOT_EQUAL, DatapathMaps.LOCAL_GUARDED, "bridge")
                 .load32(R9, R0, DatapathMaps.MAC_TARGET);
         PortDelivery.fromContainer(asm, guard, "bridge");
-        jumpIfCarried(loadNextHop(asm.label("remote"), maps), maps, "carried");
+        jumpIfCarried(loadNextHop(out.label("remote")).asm, maps, "carried");
         tap.assembleCall(asm, R6);
         daemon.whileAlive(asm, R6, LifeSign.TO_SLEEVE);
-        send(count(Snippets.clearSavedTag(asm.label("carried"), R6), maps), maps, keyLength);
+        Snippets.clearSavedTag(asm.label("carried"), R6);
+        send(count(out), keyLength);
         tap.assembleCall(asm, R6);
         tap.assembleCall(asm.jump("bridge").label("moved"), R6);
         daemon.whileAlive(asm, R6, LifeSign.TO_SLEEVE);
-        MacMoves.delete(asm, maps);
+        MacMoves.delete(out);
         return end(asm.label("bridge"), TC_ACT_UNSPEC);
     }
 
     /** The program for the bridge's {@link StandIn}, which floods in place of user space. */
     static BpfCode assembleForStandIn(DatapathMaps maps, LifeSign daemon, int keyLength) {
-        BpfAssembler asm = new BpfAssembler().mov(R6, R1);
+        DatapathWriter out = new DatapathWriter(maps);
+        BpfAssembler asm = out.asm.mov(R6, R1);
         daemon.whileAlive(asm, R6, LifeSign.FROM_STAND_IN);
         asm.loadMapValue(R1, maps.settings(), 0);
         dropIfFrom(asm.load32(R1, R1, DatapathMaps.BRIDGE_DEVICE));
         // No daemon mirrors the bridge's entries, so a source may stay unknown.
-        findSourceAtExit(asm, maps, "source checked");
-        MacMoves.deleteIfElsewhere(asm, maps);
-        requireRemoteDestination(asm.label("source checked"), maps);
-        send(count(loadNextHop(asm, maps), maps), maps, keyLength).jump("done");
-        flood(asm, maps, FloodList.ALL, keyLength);
+        findSourceAtExit(out, "source checked");
+        MacMoves.deleteIfElsewhere(out);
+        requireRemoteDestination(out.label("source checked"));
+        send(count(loadNextHop(out)), keyLength).jump("done");
+        flood(out, FloodList.ALL, keyLength);
         return end(asm.label("done"), TC_ACT_SHOT);
     }
 
@@ -131,12 +135,12 @@ final class OutboundProgram {
      * For a frame that leaves the bridge: leaves the entry of its source in R0, and its destination
      * in R7. Jumps to "pass" for one that a port in hairpin mode sends back.
      */
-    private static void findSourceAtExit(BpfAssembler asm, DatapathMaps maps, String unknown) {
-        Snippets.ethernet(asm, R6, R9, "pass");
-        Snippets.destinationMac(asm, R7, R9);
-        Snippets.sourceMac(asm, R8, R9);
-        Snippets.findMac(asm, maps, R8, unknown);
-        asm.load32(R1, R6, SkBuff.IFINDEX_OFFSET)
+    private static void findSourceAtExit(DatapathWriter out, String unknown) {
+        Snippets.ethernet(out.asm, R6, R9, "pass");
+        Snippets.destinationMac(out.asm, R7, R9);
+        Snippets.sourceMac(out.asm, R8, R9);
+        out.findMac(R8, unknown);
+        out.asm.load32(R1, R6, SkBuff.IFINDEX_OFFSET)
                 .load32(R2, R6, SkBuff.INGRESS_IFINDEX_OFFSET)
                 .jumpIf(R1, EQUAL, R2, "pass");
     }
@@ -145,41 +149,42 @@ final class OutboundProgram {
      * Leaves the entry of the remote destination in R7 in R0. Jumps to "flood" if the destination
      * is a group or unknown, and to "pass" if the frame is not for other hosts.
      */
-    private static void requireRemoteDestination(BpfAssembler asm, DatapathMaps maps) {
-        asm.jumpIf(R7, ANY_BIT_OF, Snippets.MULTICAST, "flood");
-        Snippets.findMac(asm, maps, R7, "flood");
-        asm.load32(R1, R0, DatapathMaps.MAC_KIND)
+    private static void requireRemoteDestination(DatapathWriter out) {
+        out.asm.jumpIf(R7, ANY_BIT_OF, Snippets.MULTICAST, "flood");
+        out.findMac(R7, "flood");
+        out.asm.load32(R1, R0, DatapathMaps.MAC_KIND)
                 .jumpIf(R1, NOT_EQUAL, DatapathMaps.REMOTE, "pass");
     }
 
-    private static void flood(BpfAssembler asm, DatapathMaps maps, int count, int keyLength) {
-        asm.label("flood")
+    private static void flood(DatapathWriter out, int count, int keyLength) {
+        out.asm.label("flood")
                 .loadImmediate64(R1, DatapathMaps.macKey(Ethernet.BRIDGE_GROUP))
                 .jumpIf(R7, EQUAL, R1, "done");
-        FloodList.assemble(asm, maps, count, keyLength);
+        FloodList.assemble(out, count, keyLength);
     }
 
     /**
      * Leaves the entry of a unicast frame's local source in R0, and its destination in R7. Jumps to
      * "moved" if the source has a remote entry.
      */
-    private static void findSource(BpfAssembler asm, DatapathMaps maps) {
-        Snippets.ethernet(asm, R6, R9, "pass");
-        Snippets.destinationMac(asm, R7, R9);
-        asm.jumpIf(R7, ANY_BIT_OF, Snippets.MULTICAST, "pass");
-        Snippets.sourceMac(asm, R8, R9);
-        Snippets.findMac(asm, maps, R8, "pass");
-        asm.load32(R1, R0, DatapathMaps.MAC_KIND).jumpIf(R1, EQUAL, DatapathMaps.REMOTE, "moved");
+    private static void findSource(DatapathWriter out) {
+        Snippets.ethernet(out.asm, R6, R9, "pass");
+        Snippets.destinationMac(out.asm, R7, R9);
+        out.asm.jumpIf(R7, ANY_BIT_OF, Snippets.MULTICAST, "pass");
+        Snippets.sourceMac(out.asm, R8, R9);
+        out.findMac(R8, "pass");
+        out.asm.load32(R1, R0, DatapathMaps.MAC_KIND)
+                .jumpIf(R1, EQUAL, DatapathMaps.REMOTE, "moved");
     }
 
     /**
      * For the remote address whose entry is in R0: its peer in R8, and {@link
-     * Snippets#findNextHop}.
+     * DatapathWriter#findNextHop}.
      */
-    private static BpfAssembler loadNextHop(BpfAssembler asm, DatapathMaps maps) {
-        asm.load32(R8, R0, DatapathMaps.MAC_TARGET);
-        Snippets.findNextHop(asm, maps, R8, "pass");
-        return asm;
+    private static DatapathWriter loadNextHop(DatapathWriter out) {
+        out.asm.load32(R8, R0, DatapathMaps.MAC_TARGET);
+        out.findNextHop(R8, "pass");
+        return out;
     }
 
     /** Jumps if the kernel is to send this frame. R1 is the result of {@link #loadNextHop}. */
@@ -195,19 +200,19 @@ final class OutboundProgram {
                 .label("not carried");
     }
 
-    private static BpfAssembler count(BpfAssembler asm, DatapathMaps maps) {
-        Snippets.count(asm, maps, R6, R8, DatapathMaps.SENT_FRAMES, "counted");
-        CountCode.sent(asm, maps, R8);
-        BigPackets.count(asm, maps);
-        return asm;
+    private static DatapathWriter count(DatapathWriter out) {
+        out.count(R6, R8, DatapathMaps.SENT_FRAMES, "counted");
+        CountCode.sent(out, R8);
+        BigPackets.count(out);
+        return out;
     }
 
     /** Sends the frame to the peer in R8 by the neighbour in R9, or continues after this code. */
-    private static BpfAssembler send(BpfAssembler asm, DatapathMaps maps, int keyLength) {
-        Snippets.tunnelIdTo(asm, maps, R8, R8);
-        DirectSending.assemble(asm, maps, R6, R9, R8, R7);
-        Snippets.send(asm, maps, R6, R9, R8, keyLength, "pass");
-        return asm.label("pass");
+    private static BpfAssembler send(DatapathWriter out, int keyLength) {
+        Snippets.tunnelIdTo(out.asm, out.maps, R8, R8);
+        DirectSending.assemble(out, R6, R9, R8, R7);
+        out.send(R6, R9, R8, keyLength, "pass");
+        return out.asm.label("pass");
     }
 
     private static BpfCode end(BpfAssembler asm, int otherwise) {

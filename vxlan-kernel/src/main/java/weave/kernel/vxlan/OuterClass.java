@@ -6,7 +6,6 @@ import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R4;
@@ -37,9 +36,6 @@ final class OuterClass {
     private static final int FIXED = 8;
     static final int LENGTH = 12;
 
-    /** The place of the inner class on the stack. */
-    private static final int INNER = -16;
-
     private OuterClass() {}
 
     static void write(BpfMap map, Dscp dscp) {
@@ -53,7 +49,8 @@ final class OuterClass {
     }
 
     /** Saves the class of the frame's packet for {@link #load}; 0 if not IP. Changes R1 to R4. */
-    static void readInner(BpfAssembler asm, Register context) {
+    static void readInner(DatapathWriter out, Register context) {
+        BpfAssembler asm = out.asm;
         Label untagged = new Label("behind the tags");
         Label ipv4 = new Label("class of IPv4");
         Label done = new Label("class read");
@@ -81,22 +78,22 @@ final class OuterClass {
                 .label(ipv4)
                 .mov(R4, R3)
                 .label(done)
-                .store32(R10, INNER, R4);
+                .store(out.innerClass, R4);
     }
 
     /**
      * After {@link #readInner}: loads the outer class for a neighbour into R2. Changes R3 and R4.
      * The VXLAN device replaces the ECN field by one of its own.
      */
-    static void load(BpfAssembler asm, DatapathMaps maps, Register neighbour) {
-        Snippets.loadIsSet(asm, R4, neighbour, DatapathMaps.NEIGHBOUR_MARK)
-                .loadMapValue(R3, maps.dscp(), 0)
+    static void load(DatapathWriter out, Register neighbour) {
+        Snippets.loadIsSet(out.asm, R4, neighbour, DatapathMaps.NEIGHBOUR_MARK)
+                .loadMapValue(R3, out.maps.dscp(), 0)
                 .mul(R4, COPIED_ENCRYPTED - COPIED_IN_CLEAR)
                 .mov(R2, R3)
                 .add(R2, R4)
                 .load32(R2, R2, COPIED_IN_CLEAR)
                 .or(R2, TrafficClass.ECN_MASK)
-                .load32(R4, R10, INNER)
+                .load(R4, out.innerClass)
                 .and(R2, R4)
                 .load32(R4, R3, FIXED)
                 .or(R2, R4);

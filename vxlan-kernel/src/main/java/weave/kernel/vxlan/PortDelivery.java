@@ -28,24 +28,22 @@ final class PortDelivery {
      * For frames from a VXLAN device, which it always delivers. They enter the bridge, or return to
      * it, by its TAP or its stand-in.
      */
-    static void fromVxlan(BpfAssembler asm, DatapathMaps maps, LifeSign daemon, GuardCall guard) {
-        BypassLease.restrict(asm, maps, R7);
+    static void fromVxlan(DatapathWriter out, LifeSign daemon, GuardCall guard) {
+        BpfAssembler asm = out.asm;
+        BypassLease.restrict(asm, out.maps, R7);
         unlessTracked(asm, guard, "bridge");
-        asm.loadMapValue(R1, maps.settings(), 0).load32(R1, R1, DatapathMaps.BRIDGE_DEVICE);
+        asm.loadMapValue(R1, out.maps.settings(), 0).load32(R1, R1, DatapathMaps.BRIDGE_DEVICE);
         guard.assemble(asm, R6, R9, R1);
         // The daemon has ended, and its TAP with it.
-        Snippets.loadStandIn(asm, maps, "port").store32(R6, PortHandover.BRIDGE_ENTRY, R1);
+        out.loadStandIn("port").store32(R6, PortHandover.BRIDGE_ENTRY, R1);
         toPort(asm.label("port"));
         daemon.whileAlive(asm.label("bridge"), R6, LifeSign.INTO_BRIDGE);
-        intoStandIn(asm, maps);
+        intoStandIn(out);
     }
 
     /** Passes a frame to the bridge while no daemon runs; jumps to "drop" if that has no port. */
-    static void intoStandIn(BpfAssembler asm, DatapathMaps maps) {
-        Snippets.loadStandIn(asm, maps, "drop")
-                .mov(R2, BPF_F_INGRESS)
-                .call(BPF_FUNC_redirect)
-                .exit();
+    static void intoStandIn(DatapathWriter out) {
+        out.loadStandIn("drop").mov(R2, BPF_F_INGRESS).call(BPF_FUNC_redirect).exit();
     }
 
     /** For frames at the ingress of the TAP, by which they also return to the bridge. */

@@ -9,7 +9,6 @@ import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R4;
@@ -21,6 +20,7 @@ import static weave.linux.bpf.Register.R9;
 
 import weave.core.frame.Ethernet;
 import weave.linux.bpf.BpfAssembler;
+import weave.linux.bpf.Location;
 import weave.linux.bpf.SkBuff;
 
 /**
@@ -33,17 +33,20 @@ import weave.linux.bpf.SkBuff;
 final class RoutedReceiving {
     private static final String PROBE = "routed probe";
 
-    /** The place on the stack of the bytes to write into the packet. */
-    private static final int BYTES = -192;
-
+    private final DatapathWriter out;
     private final BpfAssembler asm;
     private final RoutingMaps maps;
     private final String other;
 
-    private RoutedReceiving(BpfAssembler asm, RoutingMaps maps, String other) {
-        this.asm = asm;
+    /** The bytes to write into the packet. */
+    private final Location bytes;
+
+    private RoutedReceiving(DatapathWriter out, RoutingMaps maps, String other) {
+        this.out = out;
+        this.asm = out.asm;
         this.maps = maps;
         this.other = other;
+        this.bytes = out.stack.allocate(Ethernet.TYPE_OFFSET);
     }
 
     /**
@@ -52,19 +55,19 @@ final class RoutedReceiving {
      *
      * @param other where the host's own packets continue
      */
-    static void assemble(BpfAssembler asm, RoutingMaps maps, String other) {
-        RoutedReceiving code = new RoutedReceiving(asm, maps, other);
+    static void assemble(DatapathWriter out, RoutingMaps maps, String other) {
+        RoutedReceiving code = new RoutedReceiving(out, maps, other);
         code.identify();
-        RoutingCode.jumpIfProbePort(asm, PROBE);
+        RoutingCode.jumpIfProbePort(out.asm, PROBE);
         code.requireAccepted(0, other);
         code.write(0, Ethernet.TYPE_OFFSET);
-        RoutingCode.count(asm, maps, DatapathMaps.RECEIVED_FRAMES);
-        asm.jump("restored");
+        RoutingCode.count(out, maps, DatapathMaps.RECEIVED_FRAMES);
+        out.asm.jump("restored");
         code.handleProbe();
-        asm.label("restored");
+        out.asm.label("restored");
     }
 
-    /** Leaves the containers' MACs at {@link #BYTES}. */
+    /** Leaves the containers' MACs at {@link #bytes}. */
     private void identify() {
         RoutingCode.loadPacket(asm, "pull headers");
         asm.jump("linear")
@@ -77,12 +80,13 @@ final class RoutedReceiving {
         Snippets.sourceMac(asm, R1, R7);
         // That is the key of local bindings.
         asm.jumpIf(R1, EQUAL, 0, other);
-        RoutingCode.findBinding(asm, maps, RoutingCode.SOURCE, other);
+        RoutingCode.findBinding(out, maps, RoutingCode.SOURCE, other);
         asm.load32(R8, R0, RoutingMaps.BINDING_TAG).load64(R9, R0, RoutingMaps.BINDING_MAC);
-        RoutingCode.findBinding(asm.mov(R1, 0), maps, RoutingCode.DESTINATION, other);
+        asm.mov(R1, 0);
+        RoutingCode.findBinding(out, maps, RoutingCode.DESTINATION, other);
         asm.load64(R1, R0, RoutingMaps.BINDING_MAC).mov(R2, R9);
-        RoutingCode.storeMacs(asm, R10, BYTES);
-        Snippets.element(asm, maps.routes(), R8, other);
+        RoutingCode.storeMacs(asm, bytes);
+        out.element(maps.routes(), R8, other);
         Snippets.sourceMac(asm.mov(R9, R0), R1, R7);
         asm.load64(R2, R9, RoutingMaps.ROUTE_REMOTE_MAC)
                 .jumpIf(R1, NOT_EQUAL, R2, other)
@@ -102,13 +106,14 @@ final class RoutedReceiving {
     }
 
     private void handleProbe() {
-        ProbeCode.recognise(asm.label(PROBE), RoutingCode.HEADERS_LENGTH, other);
-        ProbeCode.loadKind(asm, R1);
+        ProbeCode.recognise(out.label(PROBE), RoutingCode.HEADERS_LENGTH, other);
+        ProbeCode.loadKind(out, R1);
         asm.jumpIf(R1, EQUAL, ProbeFrame.RESPONSE, "renew lease")
                 .jumpIf(R1, NOT_EQUAL, ProbeFrame.REQUEST, "drop");
         respond();
-        Snippets.element(asm.label("renew lease"), maps.leases(), R8, "drop");
-        ProbeCode.loadToken(asm.mov(R9, R0), R1);
+        out.label("renew lease").element(maps.leases(), R8, "drop");
+        asm.mov(R9, R0);
+        ProbeCode.loadToken(out, R1);
         asm.store32(R9, RoutingMaps.LEASE_TOKEN, R1).store32(R9, RoutingMaps.LEASE_IS_USED, 0);
         loadTimeIn(RoutingMaps.IDLE_LEASE_NANOS);
         asm.store64(R9, RoutingMaps.LEASE_UNTIL, R0).jump("drop");
@@ -118,15 +123,15 @@ final class RoutedReceiving {
     private void respond() {
         requireAccepted(RoutingMaps.RESPONSE_MARGIN_NANOS, "drop");
         asm.load32(R1, R7, RoutingCode.DESTINATION)
-                .store32(R10, BYTES, R1)
+                .store(bytes.slice(0, Integer.BYTES), R1)
                 .load32(R1, R7, RoutingCode.SOURCE)
-                .store32(R10, BYTES + Integer.BYTES, R1);
+                .store(bytes.slice(Integer.BYTES, Integer.BYTES), R1);
         write(RoutingCode.SOURCE, 2 * Integer.BYTES);
-        asm.store8(R10, BYTES, ProbeFrame.RESPONSE);
+        asm.store(bytes.slice(0, 1), ProbeFrame.RESPONSE);
         write(RoutingCode.HEADERS_LENGTH + ProbeFrame.KIND, 1);
         asm.load64(R1, R9, RoutingMaps.ROUTE_REMOTE_MAC)
                 .load64(R2, R9, RoutingMaps.ROUTE_LOCAL_MAC);
-        RoutingCode.storeMacs(asm, R10, BYTES);
+        RoutingCode.storeMacs(asm, bytes);
         write(0, Ethernet.TYPE_OFFSET);
         asm.load32(R1, R9, RoutingMaps.ROUTE_LINK).mov(R2, 0).call(BPF_FUNC_redirect).exit();
     }
@@ -135,8 +140,7 @@ final class RoutedReceiving {
     private void write(int offset, int length) {
         asm.mov(R1, R6)
                 .mov(R2, offset)
-                .mov(R3, R10)
-                .add(R3, BYTES)
+                .address(R3, bytes)
                 .mov(R4, length)
                 .mov(R5, 0)
                 .call(BPF_FUNC_skb_store_bytes)

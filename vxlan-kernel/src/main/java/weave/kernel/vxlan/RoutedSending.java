@@ -8,7 +8,6 @@ import static weave.linux.bpf.Condition.GREATER_OR_EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R6;
 import static weave.linux.bpf.Register.R7;
@@ -16,8 +15,10 @@ import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
 
 import weave.core.fastdp.VxlanLayout;
+import weave.core.frame.Ethernet;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfMap;
+import weave.linux.bpf.Location;
 import weave.linux.bpf.SkBuff;
 
 /**
@@ -31,31 +32,30 @@ import weave.linux.bpf.SkBuff;
 final class RoutedSending {
     private static final String ENCAPSULATE = "encapsulate";
 
-    /** Places on the stack. */
-    private static final int ROUTE = -184;
-
-    private static final int NOW = -192;
-
+    private final DatapathWriter out;
     private final BpfAssembler asm;
     private final RoutingMaps maps;
+    private final Location route;
 
-    private RoutedSending(BpfAssembler asm, RoutingMaps maps) {
-        this.asm = asm;
+    private RoutedSending(DatapathWriter out, RoutingMaps maps) {
+        this.out = out;
+        this.asm = out.asm;
         this.maps = maps;
+        this.route = out.stack.allocate(Long.BYTES);
     }
 
-    static void assemble(BpfAssembler asm, RoutingMaps maps) {
-        RoutedSending code = new RoutedSending(asm, maps);
+    static void assemble(DatapathWriter out, RoutingMaps maps) {
+        RoutedSending code = new RoutedSending(out, maps);
         code.findRoute();
         code.verifyAddresses();
         code.useLease();
         code.send();
-        asm.label(ENCAPSULATE);
+        out.asm.label(ENCAPSULATE);
     }
 
     private void findRoute() {
         findForPeer(maps.routes());
-        asm.store64(R10, ROUTE, R0)
+        asm.store(route, R0)
                 .load32(R1, R0, RoutingMaps.ROUTE_VERSION)
                 .jumpIf(R1, EQUAL, 0, ENCAPSULATE)
                 .load32(R1, R0, RoutingMaps.ROUTE_LINK)
@@ -72,24 +72,26 @@ final class RoutedSending {
         RoutingCode.requireRoutable(asm, ENCAPSULATE);
         RoutingCode.jumpIfProbePort(asm, ENCAPSULATE);
         asm.load64(R1, R0, RoutingMaps.ROUTE_REMOTE_MAC);
-        RoutingCode.findBinding(asm, maps, RoutingCode.DESTINATION, ENCAPSULATE);
+        RoutingCode.findBinding(out, maps, RoutingCode.DESTINATION, ENCAPSULATE);
         Snippets.destinationMac(asm, R1, R7);
         asm.load64(R2, R0, RoutingMaps.BINDING_MAC).jumpIf(R1, NOT_EQUAL, R2, ENCAPSULATE);
-        RoutingCode.findBinding(asm.mov(R1, 0), maps, RoutingCode.SOURCE, ENCAPSULATE);
+        asm.mov(R1, 0);
+        RoutingCode.findBinding(out, maps, RoutingCode.SOURCE, ENCAPSULATE);
         Snippets.sourceMac(asm, R1, R7);
         asm.load64(R2, R0, RoutingMaps.BINDING_MAC)
                 .jumpIf(R1, NOT_EQUAL, R2, ENCAPSULATE)
                 .load32(R1, R0, RoutingMaps.BINDING_TAG)
-                .load64(R2, R10, ROUTE)
+                .load(R2, route)
                 .load32(R2, R2, RoutingMaps.ROUTE_VERSION)
                 .jumpIf(R1, GREATER, R2, ENCAPSULATE);
     }
 
     /** Only the first packet after a probe response writes, so CPUs rarely share the entry. */
     private void useLease() {
-        asm.call(BPF_FUNC_ktime_get_ns).store64(R10, NOW, R0);
+        Location now = out.stack.allocate(Long.BYTES);
+        asm.call(BPF_FUNC_ktime_get_ns).store(now, R0);
         findForPeer(maps.leases());
-        asm.load64(R1, R10, NOW)
+        asm.load(R1, now)
                 .load64(R2, R0, RoutingMaps.LEASE_UNTIL)
                 .jumpIf(R1, GREATER, R2, ENCAPSULATE)
                 .add(R1, Math.toIntExact(RoutingMaps.BUSY_LEASE_NANOS))
@@ -102,11 +104,11 @@ final class RoutedSending {
     }
 
     private void send() {
-        RoutingCode.count(asm, maps, DatapathMaps.SENT_FRAMES);
-        asm.load64(R0, R10, ROUTE)
+        RoutingCode.count(out, maps, DatapathMaps.SENT_FRAMES);
+        asm.load(R0, route)
                 .load64(R1, R0, RoutingMaps.ROUTE_REMOTE_MAC)
                 .load64(R2, R0, RoutingMaps.ROUTE_LOCAL_MAC);
-        RoutingCode.storeMacs(asm, R7, 0);
+        RoutingCode.storeMacs(asm, new Location(R7, 0, Ethernet.TYPE_OFFSET));
         Snippets.clearTag(asm, R6);
         asm.mov(R2, 0)
                 .store32(R6, SkBuff.MARK_OFFSET, R2)
@@ -117,6 +119,6 @@ final class RoutedSending {
 
     private void findForPeer(BpfMap array) {
         asm.mov(R1, R8).shiftRight(R1, VxlanLayout.SHORT_ID_BITS);
-        Snippets.element(asm, array, R1, ENCAPSULATE);
+        out.element(array, R1, ENCAPSULATE);
     }
 }

@@ -8,7 +8,6 @@ import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.NetworkOrder.network32;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R6;
@@ -19,11 +18,12 @@ import weave.core.frame.Ipv4;
 import weave.core.frame.Udp;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
-import weave.linux.bpf.Register;
+import weave.linux.bpf.Location;
+import weave.linux.bpf.StackAllocator;
 
 /**
  * BPF code that {@link RoutedSending} and {@link RoutedReceiving} share. It expects the context in
- * R6 and the packet in R7, and uses the stack from -176 to -152.
+ * R6 and the packet in R7.
  */
 final class RoutingCode {
     private static final int IP = Ethernet.HEADER_LENGTH;
@@ -33,8 +33,6 @@ final class RoutingCode {
 
     /** Ethernet, IPv4 and UDP; no TCP or ICMP packet is shorter. */
     static final int HEADERS_LENGTH = IP + Ipv4.HEADER_LENGTH_MIN + Udp.HEADER_LENGTH;
-
-    private static final int KEY = -176;
 
     private RoutingCode() {}
 
@@ -73,34 +71,35 @@ final class RoutingCode {
     }
 
     /** Loads into R0 the binding of the packet's address at this offset, on the host in R1. */
-    static void findBinding(BpfAssembler asm, RoutingMaps maps, int offset, String unknown) {
-        asm.store64(R10, KEY, R1)
-                .store64(R10, KEY + RoutingMaps.KEY_ADDRESS, 0)
-                .store32(
-                        R10,
-                        KEY + RoutingMaps.KEY_MAPPED_PREFIX,
-                        network32(RoutingMaps.MAPPED_PREFIX))
-                .load32(R1, R7, offset)
-                .store32(R10, KEY + RoutingMaps.KEY_IPV4, R1)
-                .loadMap(R1, maps.bindings())
-                .mov(R2, R10)
-                .add(R2, KEY)
-                .call(BPF_FUNC_map_lookup_elem)
-                .jumpIf(R0, EQUAL, 0, unknown);
+    static void findBinding(DatapathWriter out, RoutingMaps maps, int offset, String unknown) {
+        try (StackAllocator.Scope _ = out.stack.scope()) {
+            Location key = out.stack.allocate(RoutingMaps.KEY_LENGTH);
+            Location prefix = key.slice(RoutingMaps.KEY_MAPPED_PREFIX, Integer.BYTES);
+            out.asm.store(key.slice(0, Long.BYTES), R1)
+                    .store(key.slice(RoutingMaps.KEY_ADDRESS, Long.BYTES), 0)
+                    .store(prefix, network32(RoutingMaps.MAPPED_PREFIX))
+                    .load32(R1, R7, offset)
+                    .store(key.slice(RoutingMaps.KEY_IPV4, Integer.BYTES), R1)
+                    .loadMap(R1, maps.bindings())
+                    .address(R2, key)
+                    .call(BPF_FUNC_map_lookup_elem)
+                    .jumpIf(R0, EQUAL, 0, unknown);
+        }
     }
 
     /** Stores the destination MAC in R1 and the source MAC in R2 as a header. Changes R1 to R3. */
-    static void storeMacs(BpfAssembler asm, Register base, int offset) {
+    static void storeMacs(BpfAssembler asm, Location header) {
         asm.mov(R3, R2)
                 .shiftLeft(R3, Ethernet.MAC_LENGTH * Byte.SIZE)
                 .or(R1, R3)
-                .store64(base, offset, R1)
+                .store(header.slice(0, Long.BYTES), R1)
                 .shiftRight(R2, Short.SIZE)
-                .store32(base, offset + Long.BYTES, R2);
+                .store(header.slice(Long.BYTES, Integer.BYTES), R2);
     }
 
     /** Counts the packet in {@link RoutingMaps#traffic}. Changes R0 to R5. */
-    static void count(BpfAssembler asm, RoutingMaps maps, int framesOffset) {
-        Snippets.count(asm.mov(R1, 0), maps.traffic(), R6, R1, framesOffset, "routed and counted");
+    static void count(DatapathWriter out, RoutingMaps maps, int framesOffset) {
+        out.asm.mov(R1, 0);
+        out.count(maps.traffic(), R6, R1, framesOffset, "routed and counted");
     }
 }

@@ -7,7 +7,6 @@ import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.NetworkOrder.network32;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R6;
 import static weave.linux.bpf.Register.R9;
@@ -16,6 +15,7 @@ import weave.core.fastdp.EspKernel;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.Label;
+import weave.linux.bpf.Location;
 import weave.linux.bpf.Register;
 import weave.linux.bpf.SkBuff;
 
@@ -27,9 +27,6 @@ import weave.linux.bpf.SkBuff;
  * <p>Writes nothing without a password. Expects the context in R6, and changes R0 to R5.
  */
 final class SenderCheck {
-    /** The place of the map's key on the stack. */
-    private static final int KEY = -160;
-
     private SenderCheck() {}
 
     /**
@@ -37,22 +34,23 @@ final class SenderCheck {
      * unknown address: it proves its connection by the UID, and announces a neighbour's new
      * address. Changes R9.
      *
-     * @param savedIp the place on the stack of the result of {@link TunnelAddresses#receive}
+     * @param savedIp the result of {@link TunnelAddresses#receive}
      */
-    static void verify(
-            BpfAssembler asm, DatapathMaps maps, int savedIp, String heartbeat, String refused) {
-        if (maps.admitted().isEmpty()) {
+    static void verify(DatapathWriter out, Location savedIp, String heartbeat, String refused) {
+        if (out.maps.admitted().isEmpty()) {
             return;
         }
+        BpfAssembler asm = out.asm;
+        Location key = out.stack.allocate(DatapathMaps.IPV6_LENGTH);
         Label ipv6 = new Label("IPv6 sender");
         Label keyed = new Label("sender keyed");
         Label unknown = new Label("unknown sender");
         Label admitted = new Label("sender admitted");
-        asm.load32(R1, R10, savedIp).jumpIf(R1, EQUAL, DatapathMaps.OVER_IPV6, ipv6);
-        ipv4Key(asm.bigEndian32(R1));
+        asm.load(R1, savedIp).jumpIf(R1, EQUAL, DatapathMaps.OVER_IPV6, ipv6);
+        ipv4Key(asm.bigEndian32(R1), key);
         asm.jump(keyed).label(ipv6);
-        TunnelAddresses.copyIpv6(asm, R10, TunnelAddresses.REMOTE, R10, KEY);
-        lookUp(asm.label(keyed), maps.admitted().get()).jumpIf(R0, EQUAL, 0, unknown);
+        TunnelAddresses.copyIpv6(asm, TunnelAddresses.remote(out), key);
+        lookUp(asm.label(keyed), out.maps.admitted().get(), key).jumpIf(R0, EQUAL, 0, unknown);
         asm.load32(R2, R0, 0)
                 .load32(R1, R6, SkBuff.MARK_OFFSET)
                 .jumpIf(R1, ANY_BIT_OF, EspKernel.MARK, admitted)
@@ -68,16 +66,15 @@ final class SenderCheck {
     }
 
     /** Jumps unless the IPv4 address at an offset of the packet may send plaintext. */
-    static void requirePlaintext(
-            BpfAssembler asm, DatapathMaps maps, Register packet, int offset, String other) {
-        maps.admitted()
-                .ifPresent(admitted -> {
-                    ipv4Key(asm.load32(R1, packet, offset));
-                    lookUp(asm, admitted)
-                            .jumpIf(R0, EQUAL, 0, other)
-                            .load32(R1, R0, 0)
-                            .jumpIf(R1, NOT_EQUAL, DatapathMaps.IN_PLAINTEXT, other);
-                });
+    static void requirePlaintext(DatapathWriter out, Register packet, int offset, String other) {
+        if (out.maps.admitted().isPresent()) {
+            Location key = out.stack.allocate(DatapathMaps.IPV6_LENGTH);
+            ipv4Key(out.asm.load32(R1, packet, offset), key);
+            lookUp(out.asm, out.maps.admitted().get(), key)
+                    .jumpIf(R0, EQUAL, 0, other)
+                    .load32(R1, R0, 0)
+                    .jumpIf(R1, NOT_EQUAL, DatapathMaps.IN_PLAINTEXT, other);
+        }
     }
 
     /** User space would put a VLAN tag back into the header, and forward the frame. */
@@ -88,13 +85,13 @@ final class SenderCheck {
     }
 
     /** R1 is the address, in network order. */
-    private static void ipv4Key(BpfAssembler asm) {
-        asm.store64(R10, KEY, 0)
-                .store32(R10, KEY + Long.BYTES, network32(0xFFFF))
-                .store32(R10, KEY + Long.BYTES + Integer.BYTES, R1);
+    private static void ipv4Key(BpfAssembler asm, Location key) {
+        asm.store(key.slice(0, Long.BYTES), 0)
+                .store(key.slice(Long.BYTES, Integer.BYTES), network32(0xFFFF))
+                .store(key.slice(Long.BYTES + Integer.BYTES, Integer.BYTES), R1);
     }
 
-    private static BpfAssembler lookUp(BpfAssembler asm, BpfMap admitted) {
-        return asm.loadMap(R1, admitted).mov(R2, R10).add(R2, KEY).call(BPF_FUNC_map_lookup_elem);
+    private static BpfAssembler lookUp(BpfAssembler asm, BpfMap admitted, Location key) {
+        return asm.loadMap(R1, admitted).address(R2, key).call(BPF_FUNC_map_lookup_elem);
     }
 }

@@ -1,40 +1,25 @@
 package weave.kernel.vxlan;
 
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_lookup_elem;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_redirect;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_set_tunnel_key;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
-import static weave.linux.bpf.Register.R9;
 
 import weave.core.fastdp.VxlanLayout;
-import weave.core.frame.TrafficClass;
 import weave.kernel.endpoint.PortHandover;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfMap;
-import weave.linux.bpf.BpfTunnelKey;
 import weave.linux.bpf.Label;
+import weave.linux.bpf.Location;
 import weave.linux.bpf.Register;
 import weave.linux.bpf.SkBuff;
 
-/**
- * Pieces of code that several BPF programs need. On the stack they use:
- *
- * <pre>
- *   -8 key of a MAC   -12 key of an array   -16 {@link OuterClass}   -64 to -20 tunnel key
- * </pre>
- */
+/** Pieces of code that several BPF programs need, besides those of {@link DatapathWriter}. */
 final class Snippets {
-    static final int MAC_KEY = -8;
-    static final int INDEX_KEY = -12;
-    static final int TUNNEL_KEY = -64;
-
     private static final int ETHERNET_HEADER_LENGTH = 14;
     private static final int SOURCE_MAC_OFFSET = 6;
     private static final int MAC_SPARE_BITS = 16;
@@ -89,21 +74,12 @@ final class Snippets {
                 .shiftRight(mac, MAC_SPARE_BITS);
     }
 
-    /**
-     * Looks up a MAC address. Its entry is then in R0. Jumps to {@code unknown} if there is none.
-     */
-    static void findMac(BpfAssembler asm, DatapathMaps maps, Register mac, String unknown) {
-        findMac(asm, maps.macs(), mac, unknown);
-    }
-
-    /** The same in any map that has MAC addresses as keys. */
-    static void findMac(BpfAssembler asm, BpfMap macs, Register mac, String unknown) {
-        asm.store64(R10, MAC_KEY, mac)
-                .mov(R2, R10)
-                .add(R2, MAC_KEY)
-                .loadMap(R1, macs)
+    /** Looks up a key; its entry is then in R0. Jumps to {@code missing} if there is none. */
+    static void lookUp(BpfAssembler asm, BpfMap map, Location key, String missing) {
+        asm.address(R2, key)
+                .loadMap(R1, map)
                 .call(BPF_FUNC_map_lookup_elem)
-                .jumpIf(R0, EQUAL, 0, unknown);
+                .jumpIf(R0, EQUAL, 0, missing);
     }
 
     /**
@@ -150,89 +126,6 @@ final class Snippets {
                 .store32(context, SkBuff.PRIORITY_OFFSET, R1);
     }
 
-    /**
-     * Looks up an element of an array, which is then in R0. Jumps to {@code missing} if there is
-     * none.
-     */
-    static void element(BpfAssembler asm, BpfMap array, Register index, String missing) {
-        asm.store32(R10, INDEX_KEY, index)
-                .mov(R2, R10)
-                .add(R2, INDEX_KEY)
-                .loadMap(R1, array)
-                .call(BPF_FUNC_map_lookup_elem)
-                .jumpIf(R0, EQUAL, 0, missing);
-    }
-
-    /** Loads the interface index of the {@link StandIn} port into R1. */
-    static BpfAssembler loadStandIn(BpfAssembler asm, DatapathMaps maps, String missing) {
-        element(asm.mov(R1, DatapathMaps.STAND_IN), maps.neighbours(), R1, missing);
-        return asm.load32(R1, R0, DatapathMaps.NEIGHBOUR_DEVICE);
-    }
-
-    /**
-     * Sends the packet to the neighbour whose entry is in {@code neighbour}, by the VXLAN device,
-     * and ends the program. Jumps to {@code refused} if the kernel refuses the tunnel key.
-     */
-    static void send(
-            BpfAssembler asm,
-            DatapathMaps maps,
-            Register context,
-            Register neighbour,
-            Register tunnelId,
-            int keyLength,
-            String refused) {
-        OuterClass.readInner(asm, context);
-        setTunnel(asm, maps, context, neighbour, tunnelId, keyLength, refused);
-        asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_DEVICE)
-                .mov(R2, 0)
-                .call(BPF_FUNC_redirect)
-                .exit();
-    }
-
-    /**
-     * After {@link OuterClass#readInner}: prepares the packet for the neighbour's VXLAN device, as
-     * {@link #send} does.
-     */
-    static void setTunnel(
-            BpfAssembler asm,
-            DatapathMaps maps,
-            Register context,
-            Register neighbour,
-            Register tunnelId,
-            int keyLength,
-            String refused) {
-        for (int offset = 0; offset < keyLength; offset += Integer.BYTES) {
-            asm.store32(R10, TUNNEL_KEY + offset, 0);
-        }
-        asm.store32(R10, TUNNEL_KEY + BpfTunnelKey.TUNNEL_ID_OFFSET, tunnelId)
-                .store8(R10, TUNNEL_KEY + BpfTunnelKey.TUNNEL_TTL_OFFSET, DirectSending.TTL);
-        OuterClass.load(asm, maps, neighbour);
-        asm.and(R2, TrafficClass.DSCP_MASK)
-                .store8(R10, TUNNEL_KEY + BpfTunnelKey.TUNNEL_TOS_OFFSET, R2);
-        TunnelAddresses.write(asm, maps, neighbour, keyLength, refused);
-        asm.mov(R1, context)
-                .mov(R2, R10)
-                .add(R2, TUNNEL_KEY)
-                .mov(R3, keyLength)
-                .call(BPF_FUNC_skb_set_tunnel_key)
-                .jumpIf(R0, NOT_EQUAL, 0, refused);
-        clearTag(asm, context);
-        // The mark that the packet came in with is not for the way out.
-        asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_MARK)
-                .store32(context, SkBuff.MARK_OFFSET, R1);
-    }
-
-    /**
-     * Puts the entry of a peer's next hop into R9, and into R1 whether it carries or stands by.
-     * Jumps to {@code none} if it does neither. Changes R0 to R5.
-     */
-    static void findNextHop(BpfAssembler asm, DatapathMaps maps, Register shortId, String none) {
-        element(asm, maps.peers(), shortId, none);
-        asm.load32(R9, R0, DatapathMaps.PEER_NEXT_HOP).jumpIf(R9, EQUAL, 0, none);
-        element(asm, maps.neighbours(), R9, none);
-        asm.mov(R9, R0).load32(R1, R9, DatapathMaps.NEIGHBOUR_CARRIES).jumpIf(R1, EQUAL, 0, none);
-    }
-
     /** Loads 0 if a 32-bit field is 0, else 1. It does not branch, for {@link FloodList}'s sake. */
     static BpfAssembler loadIsSet(BpfAssembler asm, Register result, Register entry, int offset) {
         return asm.load32(result, entry, offset).mul(result, -1).shiftRight(result, Long.SIZE - 1);
@@ -248,35 +141,5 @@ final class Snippets {
                 .load32(R1, R1, DatapathMaps.SELF)
                 .shiftLeft(tunnelId, VxlanLayout.SHORT_ID_BITS)
                 .or(tunnelId, R1);
-    }
-
-    /** Counts the packet for the peer whose short id is in {@code peer}. Changes R0 to R5. */
-    static void count(
-            BpfAssembler asm,
-            DatapathMaps maps,
-            Register context,
-            Register peer,
-            int framesOffset,
-            String uncounted) {
-        count(asm, maps.traffic(), context, peer, framesOffset, uncounted);
-    }
-
-    /** The same in any array with that layout. */
-    static void count(
-            BpfAssembler asm,
-            BpfMap traffic,
-            Register context,
-            Register index,
-            int framesOffset,
-            String uncounted) {
-        element(asm, traffic, index, uncounted);
-        asm.load64(R1, R0, framesOffset)
-                .add(R1, 1)
-                .store64(R0, framesOffset, R1)
-                .load32(R2, context, SkBuff.LEN_OFFSET)
-                .load64(R1, R0, framesOffset + Long.BYTES)
-                .add(R1, R2)
-                .store64(R0, framesOffset + Long.BYTES, R1)
-                .label(uncounted);
     }
 }

@@ -12,7 +12,6 @@ import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.NetworkOrder.network32;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R4;
@@ -30,6 +29,7 @@ import weave.core.frame.Udp;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfConstants;
+import weave.linux.bpf.Location;
 import weave.linux.bpf.SkBuff;
 
 /**
@@ -79,21 +79,19 @@ final class SteeringProgram {
     /** The length of all headers, the inner Ethernet header included. */
     private static final int HEADERS_LENGTH = FRAME + Ethernet.HEADER_LENGTH;
 
-    /** The place of {@code struct bpf_sock_tuple} for IPv4 on the stack. */
-    private static final int TUPLE = -64;
-
+    /** The length of {@code struct bpf_sock_tuple} for IPv4. */
     private static final int TUPLE_LENGTH = 12;
-
-    /** The place on the stack of the bytes that are written into the packet. */
-    private static final int BYTES = -72;
 
     private static final int BPF_F_CURRENT_NETNS = -1;
 
-    private final BpfAssembler asm = new BpfAssembler();
+    private final DatapathWriter out;
+    private final BpfAssembler asm;
     private final DatapathMaps maps;
     private final int udpPort;
 
     private SteeringProgram(DatapathMaps maps, int udpPort) {
+        this.out = new DatapathWriter(maps);
+        this.asm = out.asm;
         this.maps = maps;
         this.udpPort = udpPort;
     }
@@ -104,7 +102,7 @@ final class SteeringProgram {
     static BpfCode assemble(DatapathMaps maps, LifeSign daemon, GuardCall guard, int udpPort) {
         SteeringProgram program = new SteeringProgram(maps, udpPort);
         program.requireIpv4();
-        InboundProgram.assembleRouted(program.asm, maps, daemon, guard, udpPort);
+        InboundProgram.assembleRouted(program.out, daemon, guard, udpPort);
         program.recognise();
         program.decide();
         program.steer();
@@ -161,7 +159,7 @@ final class SteeringProgram {
      * of the source.
      */
     private void decide() {
-        SenderCheck.requirePlaintext(asm, maps, R9, IP_SOURCE, "next");
+        SenderCheck.requirePlaintext(out, R9, IP_SOURCE, "next");
         asm.load32(R1, R9, VXLAN)
                 .jumpIf32(R1, NOT_EQUAL, network32(VxlanLayout.FLAG_VNI), "next")
                 .load32(R7, R9, VNI)
@@ -175,13 +173,13 @@ final class SteeringProgram {
                 .load32(R1, R1, DatapathMaps.SELF)
                 .jumpIf(R1, NOT_EQUAL, R7, "next")
                 .jumpIf(R1, EQUAL, R8, "next");
-        Snippets.element(asm, maps.peers(), R8, "next");
+        out.element(maps.peers(), R8, "next");
         asm.load32(R1, R0, DatapathMaps.PEER_KNOWN)
                 .jumpIf(R1, EQUAL, 0, "next")
                 .jumpIf(R1, ANY_BIT_OF, DatapathMaps.NOT_STEERED, "trial only");
         asm.mov(R7, R9).add(R7, FRAME);
         Snippets.sourceMac(asm, R7, R7);
-        Snippets.findMac(asm, maps, R7, "unknown source");
+        out.findMac(R7, "unknown source");
         asm.load32(R1, R0, DatapathMaps.MAC_KIND)
                 .jumpIf(R1, NOT_EQUAL, DatapathMaps.REMOTE, "next")
                 .load32(R1, R0, DatapathMaps.MAC_TARGET)
@@ -189,7 +187,7 @@ final class SteeringProgram {
         asm.mov(R7, R9).add(R7, FRAME);
         Snippets.destinationMac(asm, R7, R7);
         asm.jumpIf(R7, ANY_BIT_OF, Snippets.MULTICAST, "next");
-        Snippets.findMac(asm, maps, R7, "next");
+        out.findMac(R7, "next");
         asm.load32(R1, R0, DatapathMaps.MAC_KIND)
                 .jumpIf(R1, EQUAL, DatapathMaps.LOCAL_PEER, "here")
                 .jumpIf(R1, EQUAL, DatapathMaps.LOCAL_GUARDED, "here")
@@ -197,11 +195,11 @@ final class SteeringProgram {
                 .jump("next")
                 .label("unknown source");
         // A probe tests the path of container frames.
-        ProbeCode.recognise(asm, FRAME, "next");
-        ProbeCode.loadPath(asm, R1);
+        ProbeCode.recognise(out, FRAME, "next");
+        ProbeCode.loadPath(out, R1);
         asm.jumpIf(R1, EQUAL, ProbeFrame.PLAIN_PATH, "next").jump("here").label("trial only");
-        ProbeCode.recognise(asm, FRAME, "next");
-        ProbeCode.loadPath(asm, R1);
+        ProbeCode.recognise(out, FRAME, "next");
+        ProbeCode.loadPath(out, R1);
         asm.jumpIf(R1, NOT_EQUAL, ProbeFrame.BYPASS_PATH, "next").label("here");
     }
 
@@ -211,16 +209,17 @@ final class SteeringProgram {
      */
     private void steer() {
         findSocket();
-        asm.store32(R10, BYTES, network32(PLAIN_ID << VxlanLayout.VNI_SHIFT));
-        rewrite(VNI, Integer.BYTES);
+        Location bytes = out.stack.allocate(Integer.BYTES);
+        asm.store(bytes, network32(PLAIN_ID << VxlanLayout.VNI_SHIFT));
+        rewrite(VNI, bytes);
         asm.jumpIf(R0, NOT_EQUAL, 0, "release")
                 .or(R8, MARK)
                 .store32(R6, SkBuff.PRIORITY_OFFSET, R8)
                 // If the host has a NAT table, the kernel takes the socket away from a packet whose
                 // source port is not the port that the socket is connected to. This socket is not
                 // connected, so its port is 0.
-                .store32(R10, BYTES, 0);
-        rewrite(UDP, Short.BYTES);
+                .store(bytes, 0);
+        rewrite(UDP, bytes.slice(0, Short.BYTES));
         asm.mov(R1, R6)
                 .mov(R2, R7)
                 .mov(R3, 0)
@@ -232,20 +231,20 @@ final class SteeringProgram {
 
     /** Looks up the socket of the plain device and puts it into R7. */
     private void findSocket() {
+        Location tuple = out.stack.allocate(TUPLE_LENGTH);
         asm.loadMapValue(R1, maps.settings(), 0)
                 .load32(R1, R1, DatapathMaps.PLAIN_PORT)
                 .jumpIf(R1, EQUAL, 0, "next")
                 .bigEndian16(R1)
-                .store16(R10, TUPLE + 10, R1)
+                .store(tuple.slice(10, Short.BYTES), R1)
                 .load32(R1, R9, IP_SOURCE)
-                .store32(R10, TUPLE, R1)
+                .store(tuple.slice(0, Integer.BYTES), R1)
                 .load32(R1, R9, IP_DESTINATION)
-                .store32(R10, TUPLE + 4, R1)
+                .store(tuple.slice(4, Integer.BYTES), R1)
                 .load16(R1, R9, UDP)
-                .store16(R10, TUPLE + 8, R1)
+                .store(tuple.slice(8, Short.BYTES), R1)
                 .mov(R1, R6)
-                .mov(R2, R10)
-                .add(R2, TUPLE)
+                .address(R2, tuple)
                 .mov(R3, TUPLE_LENGTH)
                 .mov(R4, BPF_F_CURRENT_NETNS)
                 .mov(R5, 0)
@@ -255,15 +254,14 @@ final class SteeringProgram {
     }
 
     /**
-     * Writes the bytes at {@link #BYTES} into the packet, and corrects the checksum that the
-     * network card has computed.
+     * Writes bytes from the stack into the packet, and corrects the checksum that the network card
+     * has computed.
      */
-    private void rewrite(int offset, int length) {
+    private void rewrite(int offset, Location bytes) {
         asm.mov(R1, R6)
                 .mov(R2, offset)
-                .mov(R3, R10)
-                .add(R3, BYTES)
-                .mov(R4, length)
+                .address(R3, bytes)
+                .mov(R4, bytes.size())
                 .mov(R5, BpfConstants.BPF_F_RECOMPUTE_CSUM)
                 .call(BPF_FUNC_skb_store_bytes);
     }

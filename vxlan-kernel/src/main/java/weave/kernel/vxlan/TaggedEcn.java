@@ -9,7 +9,6 @@ import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R4;
@@ -26,6 +25,7 @@ import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfConstants;
 import weave.linux.bpf.BpfTunnelKey;
 import weave.linux.bpf.Label;
+import weave.linux.bpf.Location;
 import weave.linux.bpf.Register;
 import weave.linux.bpf.SkBuff;
 
@@ -34,16 +34,18 @@ import weave.linux.bpf.SkBuff;
  * propagates congestion marks only into untagged frames.
  */
 final class TaggedEcn {
-    /** The place on the stack of the EtherType and the first two bytes behind it. */
-    private static final int TYPE = -16;
-
-    private static final int WORD = TYPE + Short.BYTES;
-
     private final BpfAssembler asm;
     private final Label done = new Label("ECN merged");
 
-    private TaggedEcn(BpfAssembler asm) {
-        this.asm = asm;
+    /** The EtherType and {@link #word}, the first two bytes behind it. */
+    private final Location copy;
+
+    private final Location word;
+
+    private TaggedEcn(DatapathWriter out) {
+        asm = out.asm;
+        copy = out.stack.allocate(Integer.BYTES);
+        word = copy.slice(Short.BYTES, Short.BYTES);
     }
 
     /**
@@ -63,22 +65,22 @@ final class TaggedEcn {
     }
 
     /**
-     * Expects the context in R6, the received tunnel key at {@link Snippets#TUNNEL_KEY}, and a
-     * label "drop". Changes all other registers.
+     * Expects the context in R6, the received {@link DatapathWriter#tunnelKey}, and a label "drop".
+     * Changes all other registers.
      */
-    static void decapsulate(BpfAssembler asm) {
-        TaggedEcn code = new TaggedEcn(asm);
-        code.findPacket();
+    static void decapsulate(DatapathWriter out) {
+        TaggedEcn code = new TaggedEcn(out);
+        code.findPacket(out.tunnelKey);
         code.merge();
-        asm.label(code.done);
+        out.asm.label(code.done);
     }
 
     /** Leaves the outer ECN field in R7 and the offset of the innermost EtherType in R8. */
-    private void findPacket() {
+    private void findPacket(Location tunnelKey) {
         Label marked = new Label("outer ECT(1) or CE");
         Label secondTag = new Label("second tag");
         Label found = new Label("packet found");
-        asm.load8(R7, R10, Snippets.TUNNEL_KEY + BpfTunnelKey.TUNNEL_TOS_OFFSET)
+        asm.load(R7, tunnelKey.slice(BpfTunnelKey.TUNNEL_TOS_OFFSET, 1))
                 .jumpIf(R7, ANY_BIT_OF, TrafficClass.ECT_1, marked)
                 .jump(done)
                 .label(marked)
@@ -101,12 +103,11 @@ final class TaggedEcn {
     private void loadType() {
         asm.mov(R1, R6)
                 .mov(R2, R8)
-                .mov(R3, R10)
-                .add(R3, TYPE)
+                .address(R3, copy)
                 .mov(R4, Integer.BYTES)
                 .call(BPF_FUNC_skb_load_bytes)
                 .jumpIf(R0, NOT_EQUAL, 0, done)
-                .load16(R1, R10, TYPE);
+                .load(R1, copy.slice(0, Short.BYTES));
     }
 
     private void merge() {
@@ -122,7 +123,7 @@ final class TaggedEcn {
                 .mov(R2, R8)
                 .add(R2, Ipv4.CHECKSUM_OFFSET)
                 .mov(R3, R9)
-                .load16(R4, R10, WORD)
+                .load(R4, word)
                 .mov(R5, Short.BYTES)
                 .call(BPF_FUNC_l3_csum_replace)
                 .jumpIf(R0, NOT_EQUAL, 0, "drop");
@@ -131,7 +132,7 @@ final class TaggedEcn {
     /** Writes the outer ECN field into the word at offset R8, whose old value stays in R9. */
     private void rewrite(int shift, int flags) {
         Label capable = new Label("inner ECT");
-        asm.load16(R9, R10, WORD)
+        asm.load(R9, word)
                 .mov(R1, R9)
                 .bigEndian16(R1)
                 .mov(R2, R1)
@@ -146,11 +147,10 @@ final class TaggedEcn {
                 .shiftLeft(R2, shift)
                 .xor(R1, R2)
                 .bigEndian16(R1)
-                .store16(R10, WORD, R1)
+                .store(word, R1)
                 .mov(R1, R6)
                 .mov(R2, R8)
-                .mov(R3, R10)
-                .add(R3, WORD)
+                .address(R3, word)
                 .mov(R4, Short.BYTES)
                 .mov(R5, flags)
                 .call(BPF_FUNC_skb_store_bytes)

@@ -16,7 +16,9 @@ import weave.kernel.endpoint.PortHandover;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfMap;
+import weave.linux.bpf.Location;
 import weave.linux.bpf.SkBuff;
+import weave.linux.bpf.StackAllocator;
 
 /**
  * The BPF programs of {@link TapBypass}. Each redirects a frame only if the bridge would do nothing
@@ -68,15 +70,16 @@ final class TapPrograms {
      * the source's, and R9 the destination's interface.
      */
     private static void findDestination(BpfAssembler asm, BpfMap macs) {
+        Location key = new StackAllocator().allocate(DatapathMaps.MAC_LENGTH);
         Snippets.ethernet(asm, R6, R9, "pass");
         Snippets.destinationMac(asm, R7, R9);
         Snippets.sourceMac(asm, R8, R9);
-        Snippets.findMac(asm, macs, R8, "pass");
+        Snippets.lookUp(asm.store(key, R8), macs, key, "pass");
         asm.load32(R8, R0, DatapathMaps.MAC_KIND)
                 .load32(R1, R0, DatapathMaps.MAC_TARGET)
                 .load32(R2, R6, SkBuff.IFINDEX_OFFSET)
                 .jumpIf(R1, NOT_EQUAL, R2, "pass");
-        Snippets.findMac(asm, macs, R7, "pass");
+        Snippets.lookUp(asm.store(key, R7), macs, key, "pass");
         asm.load32(R7, R0, DatapathMaps.MAC_KIND).load32(R9, R0, DatapathMaps.MAC_TARGET);
     }
 

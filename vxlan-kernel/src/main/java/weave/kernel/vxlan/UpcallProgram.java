@@ -7,7 +7,6 @@ import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.NetworkOrder.network32;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R6;
@@ -17,6 +16,7 @@ import static weave.linux.netlink.TcConstants.TC_ACT_SHOT;
 import weave.core.fastdp.Upcall;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfCode;
+import weave.linux.bpf.Location;
 import weave.linux.bpf.SkBuff;
 
 /**
@@ -33,13 +33,15 @@ final class UpcallProgram {
     private UpcallProgram() {}
 
     static BpfCode assemble(DatapathMaps maps, int keyLength) {
-        BpfAssembler asm = new BpfAssembler().mov(R6, R1);
+        DatapathWriter out = new DatapathWriter(maps);
+        BpfAssembler asm = out.asm.mov(R6, R1);
         asm.load32(R1, R6, REMOTE_IP).jumpIf(R1, EQUAL, DatapathMaps.OVER_IPV6, "IPv6");
         prepend(asm, Upcall.HEADER_LENGTH, Upcall.MAGIC);
         asm.jump("written").label("IPv6");
-        TunnelAddresses.readIpv6Key(asm, keyLength, "drop");
+        TunnelAddresses.readIpv6Key(out, keyLength, "drop");
         prepend(asm, Upcall.IPV6_HEADER_LENGTH, Upcall.IPV6_MAGIC);
-        TunnelAddresses.copyIpv6(asm, R10, TunnelAddresses.REMOTE, R9, Upcall.IPV6_ADDRESS_OFFSET);
+        Location address = new Location(R9, Upcall.IPV6_ADDRESS_OFFSET, DatapathMaps.IPV6_LENGTH);
+        TunnelAddresses.copyIpv6(asm, TunnelAddresses.remote(out), address);
         return asm.label("written")
                 .loadMapValue(R1, maps.settings(), 0)
                 .load32(R1, R1, DatapathMaps.UPCALL_DEVICE)
