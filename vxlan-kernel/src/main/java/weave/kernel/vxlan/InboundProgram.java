@@ -140,7 +140,6 @@ final class InboundProgram {
         asm.label("frame or probe")
                 .mov(R8, R7)
                 .and(R8, VxlanLayout.SHORT_ID_MASK)
-                .store(out.stack.allocate(Long.BYTES), R8)
                 .loadMapValue(R1, maps.settings(), 0)
                 .load32(R1, R1, DatapathMaps.SELF)
                 .jumpIf(R1, EQUAL, R8, "drop")
