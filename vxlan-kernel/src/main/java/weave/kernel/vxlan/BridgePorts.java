@@ -365,7 +365,7 @@ final class BridgePorts implements AutoCloseable {
         }
         int index = port.get().index();
         if (isTap(port.get())) {
-            return TapBypass.BEHIND_TAP;
+            return DatapathMaps.BEHIND_TAP;
         }
         if (mode.isPerConnection()) {
             boolean isTracked = port.get().leadsToNamespace() && needsProgram(port.get());

@@ -20,9 +20,9 @@ import weave.linux.bpf.Register;
 final class BypassLease {
     private BypassLease() {}
 
-    static void renew(DatapathMaps maps) {
+    static void renew(DatapathMaps maps, int seconds) {
         try (Arena arena = Arena.ofConfined()) {
-            int expires = Clock.now() + Clock.ticks(BridgeBypass.LEASE_SECONDS);
+            int expires = Clock.now() + Clock.ticks(seconds);
             maps.lease().update(arena.allocate(JAVA_INT), arena.allocateFrom(JAVA_INT, expires));
         }
     }

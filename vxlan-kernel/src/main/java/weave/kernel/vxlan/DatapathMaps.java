@@ -32,7 +32,7 @@ import weave.linux.bpf.BpfMapDescription;
  *   senders     {IPv6}        | 0 (4) | for each neighbour's address in that map
  *   lost        [short id]    see {@link LostEntries}
  *   dscp        [0]           see {@link OuterClass}
- *   flood       [0]           see {@link FloodList}
+ *   flood       [0]           see {@link FloodEntry}
  *   host        [0]           | peer name (8) | state in probe responses (4) | password (4) |
  *   probes      [short id]    | token (4) | state (4) | peer name (8) | of the last response
  *   trial       [0]           a neighbour's entry, for the probe that tries its other path
@@ -76,6 +76,8 @@ final class DatapathMaps implements AutoCloseable {
     /** Kind of a MAC address at another peer. The entry's target is the short id of that peer. */
     static final int REMOTE = 1;
 
+    static final int DSCP_LENGTH = 12;
+
     /**
      * Kind of a MAC address in a container. The entry's target is the index of the host's end of
      * its veth.
@@ -96,6 +98,9 @@ final class DatapathMaps implements AutoCloseable {
      * the index of that port.
      */
     static final int LOCAL_GUARDED = 5;
+
+    /** The kind of an address that the bridge has learned on the TAP, which is its target. */
+    static final int BEHIND_TAP = 6;
 
     /**
      * Like {@link #LOCAL_GUARDED}, in {@link BypassMode#PER_CONNECTION}. The map stores it as that
@@ -289,7 +294,7 @@ final class DatapathMaps implements AutoCloseable {
                                 byName.get("dr_routes"),
                                 byName.get("dr_leases"),
                                 byName.get("dr_traffic"),
-                                byName.get(CaptureMirror.MAP)));
+                                byName.get(RoutingMaps.MIRROR_MAP)));
     }
 
     /** The key of a MAC address. The programs load the first of its six bytes as the lowest. */
@@ -411,8 +416,8 @@ final class DatapathMaps implements AutoCloseable {
 
         static final List<Spec> OF_PROCESS =
                 List.of(
-                        array("dscp", OuterClass.LENGTH, 1),
-                        array("flood", FloodList.LENGTH, 1),
+                        array("dscp", DSCP_LENGTH, 1),
+                        array("flood", FloodEntry.LENGTH, 1),
                         array("host", HOST_LENGTH, 1),
                         array("lease", Integer.BYTES, 1),
                         array("big_vxlan", Integer.BYTES, 1),
@@ -451,7 +456,7 @@ final class DatapathMaps implements AutoCloseable {
                                 Integer.BYTES,
                                 TRAFFIC_LENGTH,
                                 1),
-                        array(CaptureMirror.MAP, CaptureMirror.LENGTH, 1));
+                        array(RoutingMaps.MIRROR_MAP, RoutingMaps.MIRROR_LENGTH, 1));
 
         private static Spec array(String name, int valueLength, int entries) {
             return new Spec(name, BPF_MAP_TYPE_ARRAY, Integer.BYTES, valueLength, entries);

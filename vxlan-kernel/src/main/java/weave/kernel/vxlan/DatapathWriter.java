@@ -100,7 +100,7 @@ final class DatapathWriter {
             asm.store(tunnelKey.slice(offset, Integer.BYTES), 0);
         }
         asm.store(tunnelKey.slice(BpfTunnelKey.TUNNEL_ID_OFFSET, Integer.BYTES), tunnelId)
-                .store(tunnelKey.slice(BpfTunnelKey.TUNNEL_TTL_OFFSET, 1), DirectSending.TTL);
+                .store(tunnelKey.slice(BpfTunnelKey.TUNNEL_TTL_OFFSET, 1), DirectWay.TTL);
         OuterClass.load(this, neighbour);
         asm.and(R2, TrafficClass.DSCP_MASK)
                 .store(tunnelKey.slice(BpfTunnelKey.TUNNEL_TOS_OFFSET, 1), R2);

@@ -57,9 +57,7 @@ final class Devices implements AutoCloseable {
     private final GuestPrograms guests;
     private final String filterName;
     private final DatapathMaps maps;
-    private final int keyLength;
-    private final LifeSign daemon;
-    private final GuardCall guard = new GuardCall();
+    private final DatapathPrograms programs;
     private final TapBypass tap = new TapBypass();
     private final BpfProgram fromPort;
     private final BpfProgram fromBridge;
@@ -73,21 +71,17 @@ final class Devices implements AutoCloseable {
      * @param bridge the bridge whose datapath it is: the devices of other daemons are left alone
      * @param udpPort the port on which we receive VXLAN
      */
-    Devices(String bridge, int udpPort, DatapathMaps maps, int keyLength, ProgramKeeper keeper) {
+    Devices(String bridge, int udpPort, DatapathMaps maps, ProgramKeeper keeper) {
         attacher = new ProgramAttacher(keeper);
         filterName = NAME_PREFIX + bridge;
         guests = new GuestPrograms(attacher, filterName);
         String guestName = GuestPrograms.programName(filterName);
         this.udpPort = udpPort;
         this.maps = maps;
-        this.keyLength = keyLength;
-        daemon = new LifeSign(maps, keyLength);
-        fromPort =
-                load(
-                        guestName,
-                        OutboundProgram.assembleForPort(maps, daemon, tap, guard, keyLength));
-        fromBridge = load(FROM_BRIDGE, OutboundProgram.assembleForTap(maps, keyLength));
-        delivery = load(DELIVERY, DeliveryProgram.assemble(maps, daemon, guard, keyLength));
+        programs = new DatapathPrograms(maps);
+        fromPort = load(guestName, programs.fromPort(tap.calls()));
+        fromBridge = load(FROM_BRIDGE, programs.fromBridge());
+        delivery = load(DELIVERY, programs.delivery());
     }
 
     /**
@@ -106,13 +100,7 @@ final class Devices implements AutoCloseable {
                     "use " + name, Errno.EEXIST, "an unrelated interface has that name");
         }
         BpfProgram program =
-                inbound.computeIfAbsent(
-                        udpPort,
-                        port ->
-                                load(
-                                        INBOUND,
-                                        InboundProgram.assemble(
-                                                maps, daemon, guard, port, keyLength)));
+                inbound.computeIfAbsent(udpPort, port -> load(INBOUND, programs.inbound(port)));
         attach(device, INBOUND, program);
         if (!device.isUp()) {
             links.setUp(device);
@@ -127,10 +115,7 @@ final class Devices implements AutoCloseable {
      */
     void prepareSteering() {
         if (steering == null) {
-            steering =
-                    load(
-                            GuestPrograms.programName(filterName),
-                            SteeringProgram.assemble(maps, daemon, guard, udpPort));
+            steering = load(GuestPrograms.programName(filterName), programs.steering(udpPort));
         }
     }
 
@@ -190,7 +175,7 @@ final class Devices implements AutoCloseable {
     void makePlain(int port, long mac) {
         Link device =
                 links.createPlainVxlan(
-                        plainName(udpPort), mac, VXLAN_MTU, SteeringProgram.PLAIN_ID, port);
+                        plainName(udpPort), mac, VXLAN_MTU, DatapathPrograms.PLAIN_ID, port);
         try {
             attachPlain(device);
             links.setUp(device);
@@ -260,7 +245,7 @@ final class Devices implements AutoCloseable {
      */
     void attachTap(Link bridgeTap) {
         if (Bpf.hasTcx()) {
-            tap.attach(bridgeTap, guests, guard);
+            tap.attach(bridgeTap, guests, guard());
         }
     }
 
@@ -280,21 +265,19 @@ final class Devices implements AutoCloseable {
     /** Attaches it to the {@link StandIn}, behind the endpoint program that the bridge has. */
     void attachStandIn(Link port, Link bridge) {
         endpoints.copyHostProgram(bridge, port);
-        try (BpfProgram program =
-                load(STAND_IN, OutboundProgram.assembleForStandIn(maps, daemon, keyLength))) {
+        try (BpfProgram program = load(STAND_IN, programs.standIn())) {
             attach(port, STAND_IN, program);
         }
     }
 
     /** The tail call that frames for containers with the endpoint programs take. */
     GuardCall guard() {
-        return guard;
+        return programs.guard();
     }
 
     /** Has the programs know from now on that a daemon runs. */
     void begin() {
-        guard.begin();
-        daemon.begin();
+        programs.begin();
     }
 
     Links links() {
@@ -401,8 +384,7 @@ final class Devices implements AutoCloseable {
             steering.close();
         }
         fromBridge.close();
-        daemon.close();
-        guard.close();
+        programs.close();
         tap.close();
         endpoints.close();
         attacher.close();

@@ -46,7 +46,6 @@ import weave.linux.socket.SocketConstants;
  * or are too long, and all after the {@link BypassLease}.
  */
 final class DirectSending {
-    static final int TTL = 64;
 
     private static final int IP = Ethernet.HEADER_LENGTH;
     private static final int UDP = IP + Ipv4.HEADER_LENGTH_MIN;
@@ -125,7 +124,8 @@ final class DirectSending {
         BpfAssembler asm = out.asm;
         DirectSending sending = new DirectSending(out, context, neighbour, tunnelId, length);
         sending.decide();
-        out.maps.routing()
+        out.maps
+                .routing()
                 .ifPresent(routing -> {
                     assert context == R6 && length == R7 && tunnelId == R8 && neighbour == R9;
                     RoutedSending.assemble(out, routing);
@@ -208,7 +208,7 @@ final class DirectSending {
                 // A packet that is never fragmented needs no identification, RFC 6864.
                 .store16(R1, IP + Ipv4.IDENTIFICATION_OFFSET, 0)
                 .store16(R1, IP + Ipv4.FRAGMENT_OFFSET, network16(Ipv4.FLAG_DF))
-                .store8(R1, IP + Ipv4.TIME_TO_LIVE_OFFSET, TTL)
+                .store8(R1, IP + Ipv4.TIME_TO_LIVE_OFFSET, DirectWay.TTL)
                 .store8(R1, IP + Ipv4.PROTOCOL_OFFSET, Ipv4.PROTOCOL_UDP);
         copyNumber(DatapathMaps.NEIGHBOUR_SOURCE, IP + Ipv4.SOURCE_OFFSET);
         copyNumber(DatapathMaps.NEIGHBOUR_IP, IP + Ipv4.DESTINATION_OFFSET);

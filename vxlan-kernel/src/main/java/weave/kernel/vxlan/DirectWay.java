@@ -17,12 +17,15 @@ import weave.core.frame.Ipv4;
 record DirectWay(int link, int udpPort, int source, int nextHop, int lengthMax) {
     static final DirectWay NONE = new DirectWay(0, 0, 0, 0, 0);
 
+    /** Of the outer header. */
+    static final int TTL = 64;
+
     /**
      * The checksum's part for the fields that are the same in all packets: version and header
      * length, DF, TTL and protocol.
      */
     private static final int CONSTANT_SUM =
-            0x4500 + Ipv4.FLAG_DF + (DirectSending.TTL << Byte.SIZE | Ipv4.PROTOCOL_UDP);
+            0x4500 + Ipv4.FLAG_DF + (TTL << Byte.SIZE | Ipv4.PROTOCOL_UDP);
 
     /** Makes the way by a link with this MTU. */
     static DirectWay by(int link, int mtu, int udpPort, int source, int nextHop) {

@@ -1,10 +1,15 @@
 package weave.kernel.vxlan;
 
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_clone_redirect;
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_ktime_get_ns;
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
+import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
+import static weave.linux.bpf.Register.R2;
+import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R6;
 import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R8;
@@ -14,7 +19,9 @@ import static weave.linux.netlink.TcConstants.TC_ACT_SHOT;
 import weave.core.fastdp.VxlanLayout;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfCode;
+import weave.linux.bpf.BpfConstants;
 import weave.linux.bpf.BpfTunnelKey;
+import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
 
 /**
@@ -61,7 +68,8 @@ final class InboundProgram {
         DatapathWriter out = new DatapathWriter(maps);
         BpfAssembler asm = out.asm;
         InboundProgram program = new InboundProgram(out, daemon, guard, udpPort);
-        maps.routing().ifPresent(routing -> CaptureMirror.publish(asm, routing));
+        // CaptureMirror finds its map among those of this program.
+        maps.routing().ifPresent(routing -> asm.loadMap(R2, routing.mirror()));
         program.identify(keyLength);
         program.findPort();
         program.deliver();
@@ -92,7 +100,7 @@ final class InboundProgram {
         requireKnownSource("drop");
         Snippets.ethernet(asm, R6, R9, "drop");
         findPort();
-        CaptureMirror.copy(asm, routing);
+        mirror(asm, routing);
         deliver();
         asm.label("miss");
         handleMiss();
@@ -221,5 +229,25 @@ final class InboundProgram {
                 .mov(R1, udpPort)
                 .store32(R6, UpcallProgram.UDP_PORT, R1);
         daemon.whileAlive(asm, R6, LifeSign.UPCALL);
+    }
+
+    /**
+     * Copies the packet whose context is in R6, if {@link CaptureMirror} requests it. Changes R0 to
+     * R5.
+     */
+    private static void mirror(BpfAssembler asm, RoutingMaps maps) {
+        Label done = new Label("mirrored");
+        asm.loadMapValue(R1, maps.mirror(), 0)
+                .load32(R1, R1, RoutingMaps.MIRROR_DEVICE)
+                .jumpIf(R1, EQUAL, 0, done)
+                .call(BPF_FUNC_ktime_get_ns)
+                .loadMapValue(R2, maps.mirror(), 0)
+                .load64(R1, R2, RoutingMaps.MIRROR_UNTIL)
+                .jumpIf(R0, GREATER, R1, done)
+                .mov(R1, R6)
+                .load32(R2, R2, RoutingMaps.MIRROR_DEVICE)
+                .mov(R3, BpfConstants.BPF_F_INGRESS)
+                .call(BPF_FUNC_clone_redirect)
+                .label(done);
     }
 }

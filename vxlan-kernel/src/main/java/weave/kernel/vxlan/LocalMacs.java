@@ -6,7 +6,7 @@ import java.util.Set;
 record LocalMacs(MacEntries macs, MacRoom room) implements MacMirror {
     @Override
     public void put(long mac, int kind, int linkIndex) {
-        if (kind == TapBypass.BEHIND_TAP) {
+        if (kind == DatapathMaps.BEHIND_TAP) {
             // It has moved to another host; user space reports which.
             macs.removeLocal(mac);
         } else {

@@ -7,7 +7,7 @@ interface MacMirror {
     /**
      * Notes the port behind which the bridge has learned an address.
      *
-     * @param kind a local kind of {@link DatapathMaps}, or {@link TapBypass#BEHIND_TAP}
+     * @param kind a local kind of {@link DatapathMaps}, or {@link DatapathMaps#BEHIND_TAP}
      */
     void put(long mac, int kind, int linkIndex);
 

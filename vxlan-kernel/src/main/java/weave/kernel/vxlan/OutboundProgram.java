@@ -17,6 +17,7 @@ import static weave.linux.netlink.TcConstants.TC_ACT_UNSPEC;
 import weave.core.frame.Ethernet;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfCode;
+import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.SkBuff;
 
 /**
@@ -64,13 +65,13 @@ final class OutboundProgram {
         // A probe that could not be sent is not for user space.
         ProbeCode.recognise(out, 0, "done");
         asm.jump("drop");
-        flood(out, FloodList.KERNEL_ONLY, keyLength);
+        flood(out, FloodEntry.KERNEL_ONLY, keyLength);
         return end(asm.label("done"), TC_ACT_UNSPEC);
     }
 
     /** The program for a container's port; frames left to user space go to {@code tap} first. */
     static BpfCode assembleForPort(
-            DatapathMaps maps, LifeSign daemon, TapBypass tap, GuardCall guard, int keyLength) {
+            DatapathMaps maps, LifeSign daemon, BpfMap tap, GuardCall guard, int keyLength) {
         DatapathWriter out = new DatapathWriter(maps);
         BpfAssembler asm = out.asm.mov(R6, R1);
         findSource(out);
@@ -92,12 +93,12 @@ final class OutboundProgram {
                 .load32(R9, R0, DatapathMaps.MAC_TARGET);
         PortDelivery.fromContainer(asm, guard, "bridge");
         jumpIfCarried(loadNextHop(out.label("remote")).asm, maps, "carried");
-        tap.assembleCall(asm, R6);
+        TapPrograms.callTap(asm, tap, R6);
         daemon.whileAlive(asm, R6, LifeSign.TO_SLEEVE);
         Snippets.clearSavedTag(asm.label("carried"), R6);
         send(count(out), keyLength);
-        tap.assembleCall(asm, R6);
-        tap.assembleCall(asm.jump("bridge").label("moved"), R6);
+        TapPrograms.callTap(asm, tap, R6);
+        TapPrograms.callTap(asm.jump("bridge").label("moved"), tap, R6);
         daemon.whileAlive(asm, R6, LifeSign.TO_SLEEVE);
         MacMoves.delete(out);
         return end(asm.label("bridge"), TC_ACT_UNSPEC);
@@ -115,7 +116,7 @@ final class OutboundProgram {
         MacMoves.deleteIfElsewhere(out);
         requireRemoteDestination(out.label("source checked"));
         send(count(loadNextHop(out)), keyLength).jump("done");
-        flood(out, FloodList.ALL, keyLength);
+        flood(out, FloodEntry.ALL, keyLength);
         return end(asm.label("done"), TC_ACT_SHOT);
     }
 
@@ -140,7 +141,8 @@ final class OutboundProgram {
         Snippets.destinationMac(out.asm, R7, R9);
         Snippets.sourceMac(out.asm, R8, R9);
         out.findMac(R8, unknown);
-        out.asm.load32(R1, R6, SkBuff.IFINDEX_OFFSET)
+        out.asm
+                .load32(R1, R6, SkBuff.IFINDEX_OFFSET)
                 .load32(R2, R6, SkBuff.INGRESS_IFINDEX_OFFSET)
                 .jumpIf(R1, EQUAL, R2, "pass");
     }
@@ -152,12 +154,14 @@ final class OutboundProgram {
     private static void requireRemoteDestination(DatapathWriter out) {
         out.asm.jumpIf(R7, ANY_BIT_OF, Snippets.MULTICAST, "flood");
         out.findMac(R7, "flood");
-        out.asm.load32(R1, R0, DatapathMaps.MAC_KIND)
+        out.asm
+                .load32(R1, R0, DatapathMaps.MAC_KIND)
                 .jumpIf(R1, NOT_EQUAL, DatapathMaps.REMOTE, "pass");
     }
 
     private static void flood(DatapathWriter out, int count, int keyLength) {
-        out.asm.label("flood")
+        out.asm
+                .label("flood")
                 .loadImmediate64(R1, DatapathMaps.macKey(Ethernet.BRIDGE_GROUP))
                 .jumpIf(R7, EQUAL, R1, "done");
         FloodList.assemble(out, count, keyLength);
@@ -173,7 +177,8 @@ final class OutboundProgram {
         out.asm.jumpIf(R7, ANY_BIT_OF, Snippets.MULTICAST, "pass");
         Snippets.sourceMac(out.asm, R8, R9);
         out.findMac(R8, "pass");
-        out.asm.load32(R1, R0, DatapathMaps.MAC_KIND)
+        out.asm
+                .load32(R1, R0, DatapathMaps.MAC_KIND)
                 .jumpIf(R1, EQUAL, DatapathMaps.REMOTE, "moved");
     }
 

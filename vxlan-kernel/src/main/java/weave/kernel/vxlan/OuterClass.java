@@ -34,13 +34,12 @@ final class OuterClass {
     private static final int COPIED_IN_CLEAR = 0;
     private static final int COPIED_ENCRYPTED = 4;
     private static final int FIXED = 8;
-    static final int LENGTH = 12;
 
     private OuterClass() {}
 
     static void write(BpfMap map, Dscp dscp) {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment entry = arena.allocate(LENGTH, Long.BYTES);
+            MemorySegment entry = arena.allocate(DatapathMaps.DSCP_LENGTH, Long.BYTES);
             entry.set(JAVA_INT, COPIED_IN_CLEAR, dscp.copiedBits(false));
             entry.set(JAVA_INT, COPIED_ENCRYPTED, dscp.copiedBits(true));
             entry.set(JAVA_INT, FIXED, dscp.fixedBits());

@@ -8,7 +8,7 @@ import java.util.BitSet;
 import java.util.stream.IntStream;
 
 /**
- * The kernel's map of peers by short id, and the {@link FloodList} that follows from it. Only
+ * The kernel's map of peers by short id, and the {@link FloodEntry} that follows from it. Only
  * entries that change are written. Used by one thread.
  */
 final class PeerMap {
@@ -102,7 +102,7 @@ final class PeerMap {
                     IntStream.range(0, DatapathMaps.PEERS)
                             .filter(id -> nextHops[id] > 0 && !kernelOnly.get(id));
             int[] all = IntStream.concat(kernelOnly.stream(), others).toArray();
-            FloodList.write(maps.flood(), all, kernelOnly.cardinality());
+            FloodEntry.write(maps.flood(), all, kernelOnly.cardinality());
             isFloodListStale = false;
         }
     }

@@ -24,7 +24,7 @@ record RoutedProbe(AddressPair addresses, int token, boolean isFullSize) {
                 .put(ip, (byte) Snippets.VERSION_4_WITHOUT_OPTIONS)
                 .putShort(ip + Ipv4.TOTAL_LENGTH_OFFSET, (short) (length - ip))
                 .putShort(ip + Ipv4.FRAGMENT_OFFSET, (short) Ipv4.FLAG_DF)
-                .put(ip + Ipv4.TIME_TO_LIVE_OFFSET, (byte) DirectSending.TTL)
+                .put(ip + Ipv4.TIME_TO_LIVE_OFFSET, (byte) DirectWay.TTL)
                 .put(ip + Ipv4.PROTOCOL_OFFSET, (byte) Ipv4.PROTOCOL_UDP)
                 .position(RoutingCode.SOURCE)
                 .putInt(addresses.local())

@@ -29,6 +29,15 @@ import weave.linux.bpf.BpfMap;
  * probe response.
  */
 record RoutingMaps(BpfMap bindings, BpfMap routes, BpfMap leases, BpfMap traffic, BpfMap mirror) {
+    /** The map of {@link CaptureMirror}'s request. */
+    static final String MIRROR_MAP = "dr_mirror";
+
+    /** When the request expires, in nanoseconds of the monotonic clock. */
+    static final int MIRROR_UNTIL = 0;
+
+    static final int MIRROR_DEVICE = 8;
+    static final int MIRROR_LENGTH = 16;
+
     static final int KEY_ADDRESS = 8;
     static final int KEY_MAPPED_PREFIX = 16;
     static final int KEY_IPV4 = 20;

@@ -56,7 +56,7 @@ public final class SleeveBypass implements BridgeBypass, AutoCloseable {
                 BpfProgram.load(
                         guests.programName(),
                         BpfConstants.BPF_PROG_TYPE_SCHED_CLS,
-                        TapPrograms.atPort(tap));
+                        TapPrograms.atPort(tap.calls()));
         opened.push(program::close);
         Link tapLink =
                 links.byName(tapName)

@@ -6,10 +6,6 @@ import static weave.linux.bpf.BpfConstants.BPF_F_NO_PREALLOC;
 import static weave.linux.bpf.BpfConstants.BPF_MAP_TYPE_HASH;
 import static weave.linux.bpf.BpfConstants.BPF_MAP_TYPE_PROG_ARRAY;
 import static weave.linux.bpf.BpfConstants.BPF_PROG_TYPE_SCHED_CLS;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_tail_call;
-import static weave.linux.bpf.Register.R1;
-import static weave.linux.bpf.Register.R2;
-import static weave.linux.bpf.Register.R3;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -18,10 +14,8 @@ import java.util.List;
 import java.util.Set;
 import weave.kernel.link.Link;
 import weave.linux.LinuxException;
-import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
-import weave.linux.bpf.Register;
 
 /**
  * Redirects the frames that user space carries between the containers' ports and the TAP, without
@@ -37,8 +31,6 @@ import weave.linux.bpf.Register;
  * TAP, and port programs then pass frames to the bridge.
  */
 final class TapBypass implements MacMirror, AutoCloseable {
-    /** The kind of an address that the bridge has learned on the TAP, which is its target. */
-    static final int BEHIND_TAP = 6;
 
     /** Frames of further addresses cross the bridge. */
     static final int MACS_MAX = 16_384;
@@ -85,12 +77,9 @@ final class TapBypass implements MacMirror, AutoCloseable {
         }
     }
 
-    /**
-     * Ends a port's program with the redirect to the TAP; before {@link #attach} and after the
-     * daemon's end the program goes on. Changes R0 to R5.
-     */
-    void assembleCall(BpfAssembler asm, Register context) {
-        asm.mov(R1, context).loadMap(R2, calls).mov(R3, 0).call(BPF_FUNC_tail_call);
+    /** The array that a port's program calls. */
+    BpfMap calls() {
+        return calls;
     }
 
     /** Whether a program is {@link TapPrograms#atPort}, which does nothing without its daemon. */

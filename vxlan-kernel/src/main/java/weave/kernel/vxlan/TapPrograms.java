@@ -1,11 +1,13 @@
 package weave.kernel.vxlan;
 
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_redirect;
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_tail_call;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
+import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R6;
 import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R8;
@@ -17,6 +19,7 @@ import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.Location;
+import weave.linux.bpf.Register;
 import weave.linux.bpf.SkBuff;
 import weave.linux.bpf.StackAllocator;
 
@@ -36,7 +39,7 @@ final class TapPrograms {
         PortDelivery.requireVerdict(asm, "pass");
         asm.mov(R8, DatapathMaps.LOCAL_GUARDED).label("allowed");
         PortDelivery.jumpIfMustCross(asm, "pass");
-        asm.jumpIf(R7, EQUAL, TapBypass.BEHIND_TAP, "tap")
+        asm.jumpIf(R7, EQUAL, DatapathMaps.BEHIND_TAP, "tap")
                 .jumpIf(R8, NOT_EQUAL, DatapathMaps.LOCAL_GUARDED, "pass");
         PortDelivery.fromContainer(asm, guard, "pass");
         Snippets.clearTag(Snippets.clearSavedTag(asm.label("tap"), R6), R6);
@@ -59,10 +62,18 @@ final class TapPrograms {
     /**
      * For a container's port on a host without the VXLAN datapath: only the call of {@code tap}.
      */
-    static BpfCode atPort(TapBypass tap) {
+    static BpfCode atPort(BpfMap tap) {
         BpfAssembler asm = new BpfAssembler().mov(R6, R1);
-        tap.assembleCall(asm, R6);
+        callTap(asm, tap, R6);
         return asm.mov(R0, TC_ACT_UNSPEC).exit().assemble();
+    }
+
+    /**
+     * Ends a port's program with the redirect to the TAP; before {@link TapBypass#attach} and after
+     * the daemon's end the program goes on. Changes R0 to R5.
+     */
+    static void callTap(BpfAssembler asm, BpfMap calls, Register context) {
+        asm.mov(R1, context).loadMap(R2, calls).mov(R3, 0).call(BPF_FUNC_tail_call);
     }
 
     /**

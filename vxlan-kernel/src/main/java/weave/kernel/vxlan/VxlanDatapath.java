@@ -85,13 +85,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         if (config.hasPassword()) {
             maps.addAdmitted();
         }
-        devices =
-                new Devices(
-                        config.bridge(),
-                        config.udpPort(),
-                        maps,
-                        TunnelAddresses.keyLength(),
-                        keeper);
+        devices = new Devices(config.bridge(), config.udpPort(), maps, keeper);
         upcalls = UpcallTap.open(config.upcallTap());
         settings = new SettingsEntry(maps.settings());
         standIn = new StandIn(config, devices, maps.neighbours());
@@ -251,7 +245,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     }
 
     private void renewLease() {
-        refusals.attempt("renew the bypass", () -> BypassLease.renew(maps));
+        refusals.attempt("renew the bypass", () -> BypassLease.renew(maps, LEASE_SECONDS));
     }
 
     private void sendProbe(byte[] frame) {

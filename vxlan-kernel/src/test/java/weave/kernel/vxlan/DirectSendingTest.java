@@ -55,7 +55,7 @@ class DirectSendingTest {
                     "weave_test",
                     BpfConstants.BPF_PROG_TYPE_SCHED_CLS,
                     OutboundProgram.assembleForPort(
-                            maps, daemon, tap, guard, (int) BpfTunnelKey.SIZE));
+                            maps, daemon, tap.calls(), guard, (int) BpfTunnelKey.SIZE));
 
     DirectSendingTest() {
         settings.self(ID_SELF);
@@ -106,7 +106,7 @@ class DirectSendingTest {
 
     /** What the packet is afterwards; the frame itself if it goes by the device. */
     private byte[] run(byte[] frame) {
-        BypassLease.renew(maps);
+        BypassLease.renew(maps, BridgeBypass.LEASE_SECONDS);
         MemorySegment packet = arena.allocateFrom(JAVA_BYTE, frame);
         BpfProgram.TestRun run = program.testRun(packet, after);
         assertEquals(REDIRECTED, run.result());

@@ -91,14 +91,14 @@ class OutboundProgramTest {
                         BpfConstants.BPF_PROG_TYPE_SCHED_CLS,
                         isPort
                                 ? OutboundProgram.assembleForPort(
-                                        maps, daemon, tap, guard, keyLength)
+                                        maps, daemon, tap.calls(), guard, keyLength)
                                 : OutboundProgram.assembleForTap(maps, keyLength));
         programs.add(program);
         return program;
     }
 
     private int run(BpfProgram program, long destination, long source) {
-        BypassLease.renew(maps);
+        BypassLease.renew(maps, BridgeBypass.LEASE_SECONDS);
         return runWithoutRenewal(program, destination, source);
     }
 

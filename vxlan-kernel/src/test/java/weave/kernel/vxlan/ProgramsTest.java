@@ -27,7 +27,9 @@ class ProgramsTest {
                 GuardCall guard = new GuardCall()) {
             assertEquals(
                     14,
-                    mapsOf(OutboundProgram.assembleForPort(maps, daemon, tap, guard, keyLength)));
+                    mapsOf(
+                            OutboundProgram.assembleForPort(
+                                    maps, daemon, tap.calls(), guard, keyLength)));
             assertEquals(13, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
             assertEquals(13, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
             assertEquals(
