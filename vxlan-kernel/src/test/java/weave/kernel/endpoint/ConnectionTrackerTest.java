@@ -131,7 +131,7 @@ class ConnectionTrackerTest {
     void shouldBlockAFrameWhenItOnlyLacksAnArrivalInterface() {
         port.enforce(CLOSED, CLOSED);
         assertFalse(port.receiveTagged(in(1000, 80, SYN), 0).passed());
-        int withoutSocket = HostOrigin.stackTag(port.enforcer.maps());
+        int withoutSocket = Stages.stackTag(port.enforcer.maps());
         assertFalse(port.receiveTagged(in(1000, 80, SYN), withoutSocket).passed());
         assertFalse(port.receiveTagged(in(1000, 80, ACK), withoutSocket).passed());
         assertTrue(port.receiveFromHost(in(1000, 80, SYN)).passed());

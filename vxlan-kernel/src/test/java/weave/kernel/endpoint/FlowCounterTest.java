@@ -187,7 +187,7 @@ class FlowCounterTest {
 
     @Test
     void shouldKeepOtherFlowsWhenAPeerScansPortsAndTheContainerScansAddresses() {
-        int probes = FlowAllocator.PER_PORT + 500;
+        int probes = Stages.PER_PORT + 500;
         for (int i = 1; i <= probes; i++) {
             port.receive(ip(SCANNER, OWN, TCP, tcp(40_000, i, SYN)));
             port.send(ip(OWN, AddressPrefix.ofIpv4(0x0A21_0000 + i), TCP, tcp(40_000, 22, SYN)));
@@ -195,7 +195,7 @@ class FlowCounterTest {
         port.receive(in(40_000, 80, SYN));
 
         List<FlowSample> samples = drain();
-        assertEquals(FlowAllocator.PER_PEER + FlowAllocator.PER_PORT + 3, samples.size());
+        assertEquals(Stages.PER_PEER + Stages.PER_PORT + 3, samples.size());
         assertEquals(
                 2L * probes + 1,
                 samples.stream().mapToLong(one -> one.totals().connections()).sum());

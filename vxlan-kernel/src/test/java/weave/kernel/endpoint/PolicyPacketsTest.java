@@ -118,7 +118,7 @@ class PolicyPacketsTest {
             MemorySegment context = arena.allocate(SkBuff.LAYOUT);
             context.set(JAVA_INT, TestRuns.ARRIVAL_OFFSET, cameFrom);
             if (cameFrom == 0) {
-                context.set(JAVA_INT, TestRuns.TAG_OFFSET, HostOrigin.socketTag(enforcer.maps()));
+                context.set(JAVA_INT, TestRuns.TAG_OFFSET, Stages.socketTag(enforcer.maps()));
             }
             return enforcer.program(isLeaving)
                             .testRun(

@@ -395,7 +395,7 @@ class ServiceTranslatorTest {
             assertFalse(opened.mayBypass());
         }
 
-        port.enforcer.renewLease(-3 - ServiceTranslator.FLOW_GRACE_SECONDS);
+        port.enforcer.renewLease(-3 - Stages.FLOW_GRACE_SECONDS);
         assertEquals(first.address(), destination(call(TCP, 1000, ACK)));
         assertEquals(service, destination(call(UDP, 1000, 0)));
 

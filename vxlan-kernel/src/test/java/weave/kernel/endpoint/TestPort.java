@@ -98,7 +98,7 @@ final class TestPort implements AutoCloseable {
 
     /** The host's own frame arrives. */
     Result receiveFromHost(byte[] frame) {
-        return receiveTagged(frame, HostOrigin.socketTag(enforcer.maps()));
+        return receiveTagged(frame, Stages.socketTag(enforcer.maps()));
     }
 
     /** A frame without an arrival interface has this {@code tc_index}. */

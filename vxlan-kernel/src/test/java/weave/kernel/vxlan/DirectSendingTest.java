@@ -18,6 +18,7 @@ import weave.core.control.ForwardingSnapshot;
 import weave.core.frame.TrafficClass;
 import weave.core.tuning.Dscp;
 import weave.linux.bpf.BpfConstants;
+import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.BpfTunnelKey;
 import weave.linux.netlink.TcConstants;
@@ -48,14 +49,14 @@ class DirectSendingTest {
     private final MacEntries macs = new MacEntries(maps.macs());
     private final SettingsEntry settings = new SettingsEntry(maps.settings());
     private final LifeSign daemon = new LifeSign(maps, (int) BpfTunnelKey.SIZE);
-    private final TapBypass tap = new TapBypass();
+    private final BpfMap tap = TapCalls.empty();
     private final GuardCall guard = new GuardCall();
     private final BpfProgram program =
             BpfProgram.load(
                     "weave_test",
                     BpfConstants.BPF_PROG_TYPE_SCHED_CLS,
                     OutboundProgram.assembleForPort(
-                            maps, daemon, tap.calls(), guard, (int) BpfTunnelKey.SIZE));
+                            maps, daemon, tap, guard, (int) BpfTunnelKey.SIZE));
 
     DirectSendingTest() {
         settings.self(ID_SELF);

@@ -17,6 +17,7 @@ import weave.core.control.ForwardingSnapshot;
 import weave.core.overlay.OverlayTraffic;
 import weave.kernel.endpoint.PortHandover;
 import weave.linux.bpf.BpfConstants;
+import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.BpfTunnelKey;
 import weave.linux.bpf.SkBuff;
@@ -51,7 +52,7 @@ class OutboundProgramTest {
     private final PeerEntries peers = new PeerEntries(maps, ForwardingSnapshot.alone(SELF));
     private final MacEntries macs = new MacEntries(maps.macs());
     private final LifeSign daemon = new LifeSign(maps, (int) BpfTunnelKey.SIZE);
-    private final TapBypass tap = new TapBypass();
+    private final BpfMap tap = TapCalls.empty();
     private final GuardCall guard = new GuardCall();
     private final List<BpfProgram> programs = new ArrayList<>();
     private final BpfProgram fromPort = load(true, (int) BpfTunnelKey.SIZE);
@@ -91,7 +92,7 @@ class OutboundProgramTest {
                         BpfConstants.BPF_PROG_TYPE_SCHED_CLS,
                         isPort
                                 ? OutboundProgram.assembleForPort(
-                                        maps, daemon, tap.calls(), guard, keyLength)
+                                        maps, daemon, tap, guard, keyLength)
                                 : OutboundProgram.assembleForTap(maps, keyLength));
         programs.add(program);
         return program;

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfConstants;
+import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
 import weave.testkit.Privileged;
 
@@ -23,13 +24,11 @@ class ProgramsTest {
     void shouldBeAcceptedByTheVerifier(int keyLength) {
         try (DatapathMaps maps = DatapathMaps.create();
                 LifeSign daemon = new LifeSign(maps, keyLength);
-                TapBypass tap = new TapBypass();
+                BpfMap tap = TapCalls.empty();
                 GuardCall guard = new GuardCall()) {
             assertEquals(
                     14,
-                    mapsOf(
-                            OutboundProgram.assembleForPort(
-                                    maps, daemon, tap.calls(), guard, keyLength)));
+                    mapsOf(OutboundProgram.assembleForPort(maps, daemon, tap, guard, keyLength)));
             assertEquals(13, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
             assertEquals(13, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
             assertEquals(

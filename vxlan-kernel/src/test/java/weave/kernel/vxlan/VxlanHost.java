@@ -292,7 +292,7 @@ final class VxlanHost implements AutoCloseable {
         Matcher port = Pattern.compile("dstport (\\d+)").matcher(device);
         assertTrue(port.find(), device);
         byte[] vxlan = new byte[VxlanLayout.HEADER_LENGTH + frame.length];
-        VxlanLayout.write(new UnsafeBuffer(vxlan), 0, SteeringProgram.PLAIN_ID);
+        VxlanLayout.write(new UnsafeBuffer(vxlan), 0, DatapathPrograms.PLAIN_ID);
         System.arraycopy(frame, 0, vxlan, VxlanLayout.HEADER_LENGTH, frame.length);
         InetAddress host = InetAddress.getByName(HOST_ADDRESS);
         int number = Integer.parseInt(port.group(1));
@@ -302,7 +302,7 @@ final class VxlanHost implements AutoCloseable {
     /** Whether frames that arrive at a port are taken before the bridge has them. */
     boolean hasProgram(String port) {
         try {
-            String name = GuestPrograms.programName("weave on " + BRIDGE);
+            String name = PortProgramName.of(BRIDGE);
             for (int id : namespace.call(() -> Tcx.programs(index(port), true))) {
                 try (BpfProgram program = BpfProgram.ofId(id)) {
                     if (program.description().name().equals(name)) {
