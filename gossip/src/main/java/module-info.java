@@ -36,6 +36,8 @@ module weave.gossip {
     exports weave.gossip.handshake to
             weave.tools,
             weave.bench;
+    exports weave.gossip.hash to
+            weave.tools;
     exports weave.gossip.join to
             weave.tools,
             weave.bench;

@@ -1,7 +1,5 @@
 package weave.gossip.channel;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -9,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import weave.core.peer.PeerName;
+import weave.gossip.hash.Sha256;
 
 /**
  * Stands in for a channel that this peer does not serve, so that peers that do serve it hear each
@@ -70,10 +69,6 @@ public final class SurrogateChannel implements GossipChannel {
     }
 
     private static String digest(byte[] data) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(data));
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JDK has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.of(data));
     }
 }

@@ -3,20 +3,15 @@ package weave.gossip.crypto;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import javax.crypto.KDF;
-import javax.crypto.Mac;
 import javax.crypto.spec.HKDFParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
+import weave.gossip.hash.Sha256;
 
 /** The key schedule of a connection; docs/protocol/crypto.md has it with test vectors. */
 public final class SessionKeys {
     /** The length of each key and proof in bytes. */
     public static final int LENGTH = 32;
-
-    private static final String HMAC = "HmacSHA256";
 
     private SessionKeys() {}
 
@@ -36,7 +31,7 @@ public final class SessionKeys {
 
     /** The same for a secret that {@link KeyPair#shared} has computed. */
     public static byte[] derive(byte[] shared, byte[] password) {
-        return sha256(shared, password);
+        return Sha256.of(shared, password);
     }
 
     /**
@@ -49,7 +44,7 @@ public final class SessionKeys {
     public static byte[] hybrid(byte[] classicalKey, byte[] kemSecret, byte[]... transcript) {
         return expand(
                 HKDFParameterSpec.ofExtract()
-                        .addSalt(sha256(transcript))
+                        .addSalt(Sha256.of(transcript))
                         .addIKM(classicalKey)
                         .addIKM(kemSecret),
                 "weaved session ml-kem-768");
@@ -65,14 +60,7 @@ public final class SessionKeys {
      * cannot be reflected to its sender.
      */
     public static byte[] proof(byte[] proofKey, boolean byDialler, byte[] password) {
-        try {
-            Mac mac = Mac.getInstance(HMAC);
-            mac.init(new SecretKeySpec(proofKey, HMAC));
-            mac.update((byte) (byDialler ? 'D' : 'A'));
-            return mac.doFinal(password);
-        } catch (GeneralSecurityException everyJdkHasIt) {
-            throw new AssertionError(everyJdkHasIt);
-        }
+        return Sha256.hmac(proofKey, new byte[] {(byte) (byDialler ? 'D' : 'A')}, password);
     }
 
     private static byte[] expand(HKDFParameterSpec.Builder extract, String info) {
@@ -80,18 +68,6 @@ public final class SessionKeys {
             return KDF.getInstance("HKDF-SHA256")
                     .deriveData(extract.thenExpand(info.getBytes(US_ASCII), LENGTH));
         } catch (GeneralSecurityException everyJdkHasIt) {
-            throw new AssertionError(everyJdkHasIt);
-        }
-    }
-
-    private static byte[] sha256(byte[]... parts) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            for (byte[] part : parts) {
-                digest.update(part);
-            }
-            return digest.digest();
-        } catch (NoSuchAlgorithmException everyJdkHasIt) {
             throw new AssertionError(everyJdkHasIt);
         }
     }

@@ -1,8 +1,7 @@
 package weave.gossip.membership;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import weave.gossip.hash.Sha256;
 
 /** A SHA-256 hash. It identifies a record; that of the founding record identifies the network. */
 public final class Digest extends ByteString implements Comparable<Digest> {
@@ -16,15 +15,7 @@ public final class Digest extends ByteString implements Comparable<Digest> {
 
     /** The hash of the concatenated parts. */
     public static Digest of(byte[]... parts) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            for (byte[] part : parts) {
-                digest.update(part);
-            }
-            return new Digest(digest.digest());
-        } catch (NoSuchAlgorithmException everyJdkHasIt) {
-            throw new AssertionError(everyJdkHasIt);
-        }
+        return new Digest(Sha256.of(parts));
     }
 
     public static Digest read(FieldReader in) throws MembershipException {

@@ -2,17 +2,13 @@ package weave.gossip.traversal;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import weave.core.peer.PeerName;
+import weave.gossip.hash.Sha256;
 
 /** The one-time secret of an attempt. It travels through the mesh, and only proofs leave it. */
 final class Secret {
     static final int LENGTH = 32;
-
-    private static final String HMAC = "HmacSHA256";
 
     private final byte[] bytes;
 
@@ -37,14 +33,7 @@ final class Secret {
 
     /** What {@code speaker} sends to show that it knows the secret. */
     byte[] proof(String label, PeerName speaker) {
-        try {
-            Mac mac = Mac.getInstance(HMAC);
-            mac.init(new SecretKeySpec(bytes, HMAC));
-            mac.update(speaker.toBytes());
-            return mac.doFinal(label.getBytes(StandardCharsets.US_ASCII));
-        } catch (GeneralSecurityException everyJdkHasIt) {
-            throw new AssertionError(everyJdkHasIt);
-        }
+        return Sha256.hmac(bytes, speaker.toBytes(), label.getBytes(StandardCharsets.US_ASCII));
     }
 
     @Override

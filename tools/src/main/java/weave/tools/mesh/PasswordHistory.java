@@ -1,14 +1,13 @@
 package weave.tools.mesh;
 
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import weave.gossip.crypto.Password;
+import weave.gossip.hash.Sha256;
 import weave.gossip.store.StateStore;
 import weave.tools.daemon.BackgroundValue;
 
@@ -72,12 +71,6 @@ final class PasswordHistory {
     }
 
     private short checksum(Password password) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(salt);
-            return ByteBuffer.wrap(digest.digest(password.bytes())).getShort();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return ByteBuffer.wrap(Sha256.of(salt, password.bytes())).getShort();
     }
 }

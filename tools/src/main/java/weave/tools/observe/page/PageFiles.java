@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -14,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import weave.gossip.hash.Sha256;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
@@ -147,13 +146,8 @@ public final class PageFiles {
         }
 
         private static String id(Map<String, byte[]> files) {
-            try {
-                MessageDigest digest = MessageDigest.getInstance("SHA-256");
-                files.values().forEach(digest::update);
-                return HexFormat.of().formatHex(digest.digest()).substring(0, BUILD_LENGTH);
-            } catch (NoSuchAlgorithmException e) {
-                throw new AssertionError(e);
-            }
+            byte[] hash = Sha256.of(files.values().toArray(byte[][]::new));
+            return HexFormat.of().formatHex(hash).substring(0, BUILD_LENGTH);
         }
     }
 
