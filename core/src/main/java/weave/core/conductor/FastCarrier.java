@@ -1,11 +1,7 @@
 package weave.core.conductor;
 
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import weave.core.fastdp.DirectChannel;
-import weave.core.fastdp.DirectStatus;
-import weave.core.fastdp.FrameCounts;
-import weave.core.fastdp.ProbeListener;
+import weave.core.fastdp.FastPathFeatures;
 import weave.core.overlay.OverlayTraffic;
 import weave.core.udp.UdpAddress;
 
@@ -13,7 +9,7 @@ import weave.core.udp.UdpAddress;
  * Carries the fast datapath's frames. This is either a kernel that is told all it has to know, or
  * user space itself. May be used by any thread.
  */
-public interface FastCarrier {
+public interface FastCarrier extends FastPathFeatures {
     /** The name of the carrier, as operators know it. */
     String name();
 
@@ -52,46 +48,6 @@ public interface FastCarrier {
      */
     default void standBy(long peer) {
         carry(peer, false);
-    }
-
-    /** Whether it sends and responds to probes. */
-    default boolean hasProbes() {
-        return false;
-    }
-
-    /** Probes a neighbour on the path of container frames, until {@link #forget}. */
-    default void probe(long peer, ProbeListener listener) {}
-
-    /** Stops probing a neighbour that does not respond to probes, and lets it use the bypass. */
-    default void stopProbing(long peer) {}
-
-    /** Keeps a probed neighbour off the bypass for this reason; an empty reason ends that. */
-    default void holdPlainPath(long peer, String reason) {}
-
-    /** Whether direct routing is enabled. */
-    default boolean hasDirectRouting() {
-        return false;
-    }
-
-    /** Negotiates direct routing with a neighbour, until the channel is closed. */
-    default void routeDirectly(long peer, DirectChannel channel) {}
-
-    /** The state of direct routing to a neighbour. */
-    default DirectStatus directStatus(long peer) {
-        return DirectStatus.OFF;
-    }
-
-    /** Whether it has {@link #counts}. */
-    default boolean hasCounts() {
-        return false;
-    }
-
-    /**
-     * The current counts of the frames that the agents do not count; empty while they are unknown.
-     * Does not block.
-     */
-    default Optional<FrameCounts> counts(long peer) {
-        return Optional.empty();
     }
 
     /** Tells that the connection to a neighbour is gone. */

@@ -2,7 +2,6 @@ package weave.core.fastdp;
 
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
@@ -23,7 +22,7 @@ import weave.core.overlay.OverlayTraffic;
  * throw nothing: what the kernel refuses is logged, and told by {@link #status}. {@link #close}
  * comes last, when that thread has ended.
  */
-public interface KernelDatapath extends AutoCloseable {
+public interface KernelDatapath extends FastPathFeatures, AutoCloseable {
     /**
      * How many seconds the kernel goes on with what it was told for a neighbour that is gone, or by
      * a predecessor of this process.
@@ -123,46 +122,6 @@ public interface KernelDatapath extends AutoCloseable {
 
     /** Forwards to a peer again if it is {@link LostPeer.State#RETURNED}. */
     default void resume(long peer) {}
-
-    /** Whether it sends and responds to probes. May be called on any thread. */
-    default boolean hasProbes() {
-        return false;
-    }
-
-    /** Probes a neighbour on the path of container frames, until {@link #forget}. */
-    default void probe(long peer, ProbeListener listener) {}
-
-    /** Stops probing a neighbour that does not respond to probes, and lets it use the bypass. */
-    default void stopProbing(long peer) {}
-
-    /** Keeps a probed neighbour off the bypass for this reason; an empty reason ends that. */
-    default void holdPlainPath(long peer, String reason) {}
-
-    /** Whether direct routing is enabled. May be called on any thread. */
-    default boolean hasDirectRouting() {
-        return false;
-    }
-
-    /** Negotiates direct routing with a neighbour, until the channel is closed. */
-    default void routeDirectly(long peer, DirectChannel channel) {}
-
-    /** The state of direct routing to a neighbour. May be called on any thread. */
-    default DirectStatus directStatus(long peer) {
-        return DirectStatus.OFF;
-    }
-
-    /** Whether it has {@link #counts}. May be called on any thread. */
-    default boolean hasCounts() {
-        return false;
-    }
-
-    /**
-     * The current counts of the frames that the agents do not count; empty while they are unknown.
-     * Does not block, and may be called on any thread.
-     */
-    default Optional<FrameCounts> counts(long peer) {
-        return Optional.empty();
-    }
 
     /** Tells neighbours, once this process has ended, that no successor is expected. */
     default void retire() {}

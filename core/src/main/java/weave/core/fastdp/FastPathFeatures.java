@@ -1,0 +1,46 @@
+package weave.core.fastdp;
+
+import java.util.Optional;
+
+/** The optional features of a fast datapath: probes, direct routing and frame counts. */
+public interface FastPathFeatures {
+    /** Whether it sends and responds to probes. May be called on any thread. */
+    default boolean hasProbes() {
+        return false;
+    }
+
+    /** Probes a neighbour on the path of container frames, until it is forgotten. */
+    default void probe(long peer, ProbeListener listener) {}
+
+    /** Stops probing a neighbour that does not respond to probes, and lets it use the bypass. */
+    default void stopProbing(long peer) {}
+
+    /** Keeps a probed neighbour off the bypass for this reason; an empty reason ends that. */
+    default void holdPlainPath(long peer, String reason) {}
+
+    /** Whether direct routing is enabled. May be called on any thread. */
+    default boolean hasDirectRouting() {
+        return false;
+    }
+
+    /** Negotiates direct routing with a neighbour, until the channel is closed. */
+    default void routeDirectly(long peer, DirectChannel channel) {}
+
+    /** The state of direct routing to a neighbour. May be called on any thread. */
+    default DirectStatus directStatus(long peer) {
+        return DirectStatus.OFF;
+    }
+
+    /** Whether it has {@link #counts}. May be called on any thread. */
+    default boolean hasCounts() {
+        return false;
+    }
+
+    /**
+     * The current counts of the frames that the agents do not count; empty while they are unknown.
+     * Does not block, and may be called on any thread.
+     */
+    default Optional<FrameCounts> counts(long peer) {
+        return Optional.empty();
+    }
+}
