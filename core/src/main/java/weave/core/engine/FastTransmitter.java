@@ -114,6 +114,15 @@ final class FastTransmitter {
         int inner = TrafficClass.of(sender.buffer(), at + VxlanLayout.HEADER_LENGTH, frameLength);
         int outer = dscp.outerClass(inner, path.isEncrypted(), path.carriesEcn());
         sender.submit(
-                way, at, length, 0, 0, path.remoteAddress(), path.localAddress(), path.id(), outer);
+                way,
+                null,
+                at,
+                length,
+                0,
+                0,
+                path.remoteAddress(),
+                path.localAddress(),
+                path.id(),
+                outer);
     }
 }

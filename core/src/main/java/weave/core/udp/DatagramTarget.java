@@ -56,30 +56,6 @@ public interface DatagramTarget extends AutoCloseable {
             int connectionId,
             int trafficClass);
 
-    /** The same from the main port. */
-    default void submit(
-            SendPath path,
-            int offset,
-            int headLength,
-            long tailAddress,
-            int tailLength,
-            UdpAddress destination,
-            UdpAddress source,
-            int connectionId,
-            int trafficClass) {
-        submit(
-                path,
-                null,
-                offset,
-                headLength,
-                tailAddress,
-                tailLength,
-                destination,
-                source,
-                connectionId,
-                trafficClass);
-    }
-
     /** Sends all that waits. All room is free afterwards, unless a datagram is still open. */
     void flush();
 

@@ -199,6 +199,7 @@ public abstract class DatagramContract {
         long address = elsewhere.address();
         target.submit(
                 way,
+                null,
                 offset,
                 head,
                 address,

@@ -210,7 +210,16 @@ class OuterClassTest {
             wire.buffer().putBytes(at, bytes);
             int outer = classOf.applyAsInt(i);
             wire.submit(
-                    SendPath.DONT_FRAGMENT, at, bytes.length, 0, 0, to, UdpAddress.NONE, 1, outer);
+                    SendPath.DONT_FRAGMENT,
+                    null,
+                    at,
+                    bytes.length,
+                    0,
+                    0,
+                    to,
+                    UdpAddress.NONE,
+                    1,
+                    outer);
         }
         wire.flush();
     }

@@ -210,6 +210,7 @@ class SegmentRunTest {
         wire.buffer().putBytes(offset, datagram);
         wire.submit(
                 SendPath.DONT_FRAGMENT,
+                null,
                 offset,
                 datagram.length,
                 0,

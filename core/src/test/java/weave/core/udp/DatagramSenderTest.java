@@ -155,7 +155,7 @@ class DatagramSenderTest {
             DatagramSender sender, SendPath path, UdpAddress destination, int... lengths) {
         for (int length : lengths) {
             int offset = sender.claim(length);
-            sender.submit(path, offset, length, 0, 0, destination, UdpAddress.NONE, 1, 0);
+            sender.submit(path, null, offset, length, 0, 0, destination, UdpAddress.NONE, 1, 0);
         }
         sender.flush();
     }

@@ -72,7 +72,8 @@ class NeighbourSocketsTest {
     }
 
     private void submit(SendPath path, UdpAddress destination, int length) {
-        sender.submit(path, sender.claim(length), length, 0, 0, destination, UdpAddress.NONE, 1, 0);
+        sender.submit(
+                path, null, sender.claim(length), length, 0, 0, destination, UdpAddress.NONE, 1, 0);
     }
 
     /** Sends a datagram as egress does; returns whether it was admitted. */

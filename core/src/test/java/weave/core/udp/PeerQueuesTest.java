@@ -174,6 +174,7 @@ class PeerQueuesTest {
                     }
                     sender.submit(
                             SendPath.DONT_FRAGMENT,
+                            null,
                             offset,
                             length,
                             0,

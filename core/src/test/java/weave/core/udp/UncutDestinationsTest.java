@@ -103,7 +103,16 @@ class UncutDestinationsTest {
         for (int i = 0; i < 2; i++) {
             int offset = sender.claim(300);
             sender.submit(
-                    SendPath.DONT_FRAGMENT, offset, 300, 0, 0, destination, UdpAddress.NONE, 1, 0);
+                    SendPath.DONT_FRAGMENT,
+                    null,
+                    offset,
+                    300,
+                    0,
+                    0,
+                    destination,
+                    UdpAddress.NONE,
+                    1,
+                    0);
         }
         sender.flush();
     }

@@ -152,7 +152,7 @@ class FramesReturnTest {
                 target.flush();
             }
             int offset = target.claim(length);
-            target.submit(path, offset, length, 0, 0, destination, UdpAddress.NONE, 1, 0);
+            target.submit(path, null, offset, length, 0, 0, destination, UdpAddress.NONE, 1, 0);
         }
         target.flush();
         sent += count;

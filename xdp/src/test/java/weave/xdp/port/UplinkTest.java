@@ -184,6 +184,7 @@ class UplinkTest {
                                 int offset = target.claim(100);
                                 target.submit(
                                         SendPath.DONT_FRAGMENT,
+                                        null,
                                         offset,
                                         100,
                                         0,
@@ -221,6 +222,7 @@ class UplinkTest {
         from.target()
                 .submit(
                         path,
+                        null,
                         offset,
                         bytes.length,
                         0,

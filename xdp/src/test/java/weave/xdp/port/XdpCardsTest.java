@@ -91,6 +91,7 @@ class XdpCardsTest {
         pair.target()
                 .submit(
                         SendPath.DONT_FRAGMENT,
+                        null,
                         offset,
                         bytes.length,
                         0,

@@ -214,6 +214,7 @@ class XdpUplinkNicsTest {
     private void send() {
         target.submit(
                 SendPath.DONT_FRAGMENT,
+                null,
                 target.claim(100),
                 100,
                 0,
