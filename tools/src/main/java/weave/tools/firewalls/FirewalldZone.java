@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +15,7 @@ import java.util.stream.Stream;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.host.firewall.Commands;
 import weave.tools.host.firewall.FirewallException;
+import weave.tools.support.AtomicFile;
 
 /**
  * The bridge's zone, which allows DNS and traffic between containers, and the policy that lets them
@@ -152,8 +152,7 @@ final class FirewalldZone {
     private void write(Path file, String kind, String content) throws IOException {
         if (isWritable()) {
             Files.createDirectories(file.getParent());
-            Path draft = Files.writeString(Path.of(file + ".new"), content);
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.replace(file, content);
         } else {
             // firewall-cmd takes the name from the file's.
             Path draft = Files.createTempDirectory("weaved").resolve(file.getFileName());
