@@ -3,10 +3,13 @@ package weave.tools.cli;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 import weave.tools.cli.client.MembersClient;
+import weave.tools.support.http.BareHttp.Reply;
 
 /** {@code weave members}. */
 @Command(
@@ -28,8 +31,6 @@ import weave.tools.cli.client.MembersClient;
             "  weave members promote host2"
         })
 final class MembersCommand extends Subcommand {
-    private static final String HOST = "Nickname, peer name or key, as shown by weave members.";
-
     @Option(names = "--all", description = "Include revoked hosts.")
     private boolean isAll;
 
@@ -47,24 +48,29 @@ final class MembersCommand extends Subcommand {
         return weave.print(isRecords ? client.records(isJson) : client.members(isAll, isJson));
     }
 
+    /** Requests the change that the command is named after. */
+    abstract static class RoleChange implements Callable<Integer> {
+        @ParentCommand private MembersCommand parent;
+        @Spec private CommandSpec command;
+
+        @Parameters(
+                paramLabel = "<host>",
+                description = "Nickname, peer name or key, as shown by weave members.")
+        private String host;
+
+        @Override
+        public Integer call() throws IOException {
+            Reply reply = MemberCommands.connect(parent.weave).changeRole(command.name(), host);
+            return MemberCommands.print(parent.weave, parent.out(), reply);
+        }
+    }
+
     /** {@code weave members promote}. */
     @Command(
             name = "promote",
             description = "Makes a member an administrator, which can invite and revoke hosts.",
             footer = {"", "Examples:", "  weave members promote host2"})
-    static final class Promote implements Callable<Integer> {
-        @ParentCommand private MembersCommand parent;
-
-        @Parameters(paramLabel = "<host>", description = HOST)
-        private String host;
-
-        @Override
-        public Integer call() throws IOException {
-            Invocation weave = parent.weave;
-            return MemberCommands.print(
-                    weave, parent.out(), MemberCommands.connect(weave).promote(host));
-        }
-    }
+    static final class Promote extends RoleChange {}
 
     /** {@code weave members demote}. */
     @Command(
@@ -73,17 +79,5 @@ final class MembersCommand extends Subcommand {
                     "Makes another administrator an ordinary member, and ends its tokens. The hosts"
                             + " that it has invited stay.",
             footer = {"", "Examples:", "  weave members demote host2"})
-    static final class Demote implements Callable<Integer> {
-        @ParentCommand private MembersCommand parent;
-
-        @Parameters(paramLabel = "<host>", description = HOST)
-        private String host;
-
-        @Override
-        public Integer call() throws IOException {
-            Invocation weave = parent.weave;
-            return MemberCommands.print(
-                    weave, parent.out(), MemberCommands.connect(weave).demote(host));
-        }
-    }
+    static final class Demote extends RoleChange {}
 }

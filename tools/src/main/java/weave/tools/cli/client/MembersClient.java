@@ -121,12 +121,9 @@ public final class MembersClient {
         return http.post("/members/withdraw", new Form().add("id", id));
     }
 
-    public Reply promote(String host) throws IOException {
-        return http.post("/members/promote", new Form().add("host", host));
-    }
-
-    public Reply demote(String host) throws IOException {
-        return http.post("/members/demote", new Form().add("host", host));
+    /** The change is {@code promote} or {@code demote}. */
+    public Reply changeRole(String change, String host) throws IOException {
+        return http.post("/members/" + change, new Form().add("host", host));
     }
 
     public Reply revoke(String host, Optional<String> lastRecord) throws IOException {
