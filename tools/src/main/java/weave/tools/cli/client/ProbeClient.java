@@ -29,11 +29,7 @@ public final class ProbeClient {
      * @param port such as {@code udp/53}; empty for ICMP
      */
     public Optional<String> denial(String from, String to, String port) throws IOException {
-        Form form = new Form().add("from", from).add("to", to).add("json", true);
-        Reply reply =
-                http.get(
-                        "/policy/explain"
-                                + (port.isEmpty() ? form : form.add("port", port)).query());
+        Reply reply = http.get(WeaveClient.explainTarget(from, to, port, /* isJson= */ true));
         if (!reply.isSuccess()) {
             return Optional.empty();
         }

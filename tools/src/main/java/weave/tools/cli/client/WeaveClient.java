@@ -97,9 +97,12 @@ public final class WeaveClient {
 
     /** Whether a connection passes, and why; without a port, which ones do. */
     public Reply explainPolicy(String from, String to, String port) throws IOException {
-        Form form = new Form().add("from", from).add("to", to);
-        return http.get(
-                "/policy/explain" + (port.isEmpty() ? form : form.add("port", port)).query());
+        return http.get(explainTarget(from, to, port, /* isJson= */ false));
+    }
+
+    static String explainTarget(String from, String to, String port, boolean isJson) {
+        Form form = new Form().add("from", from).add("to", to).flag("json", isJson);
+        return "/policy/explain" + (port.isEmpty() ? form : form.add("port", port)).query();
     }
 
     /**

@@ -1,6 +1,6 @@
 package weave.tools.cli.probe;
 
-import java.io.ByteArrayOutputStream;
+import io.netty.handler.codec.dns.DnsRecordType;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import weave.gossip.dns.DnsName;
 import weave.gossip.dns.server.UpstreamServers;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Links;
@@ -36,6 +35,7 @@ import weave.tools.observe.probe.Payload;
 import weave.tools.observe.probe.ProbeFlow;
 import weave.tools.observe.probe.Protocol;
 import weave.tools.observe.probe.Verdict;
+import weave.tools.support.dns.DnsQuery;
 import weave.tools.support.http.BareHttp.Reply;
 import weave.tools.support.http.HttpAddress;
 
@@ -49,6 +49,7 @@ public final class Probes {
     private static final int HOSTS_MAX = 8;
     private static final int MTU_MAX = 65_535;
     private static final int DISCARD_PORT = 9;
+    private static final int QUERY_ID = 0x5744;
     private static final int ROUTER_TIMEOUT_MILLIS = 500;
     private static final int IPV4_UDP_HEADERS = 28;
     private static final int IPV6_UDP_HEADERS = 48;
@@ -60,11 +61,6 @@ public final class Probes {
 
     /** RFC 6666: it follows the default route, whose gateway is link-local, and reaches nobody. */
     private static final InetAddress IPV6_DISCARD = InetAddress.ofLiteral("100::1");
-
-    /** A DNS header with one question. */
-    private static final byte[] QUERY_HEADER = {0x57, 0x44, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0};
-
-    private static final byte[] TYPE_A = {0, 1, 0, 1};
 
     private final WeaveClient daemon;
     private final NameClient names;
@@ -227,10 +223,8 @@ public final class Probes {
             notTested("DNS", "the daemon does not serve it on " + Cidr.text(gateway));
             return;
         }
-        ByteArrayOutputStream query = new ByteArrayOutputStream();
-        query.writeBytes(QUERY_HEADER);
-        DnsName.wire("probe." + names.domain().body().strip()).ifPresent(query::writeBytes);
-        query.writeBytes(TYPE_A);
+        String name = "probe." + names.domain().body().strip();
+        byte[] query = DnsQuery.encode(QUERY_ID, name, DnsRecordType.A);
         int port = server.get().getPort();
         test(
                 "DNS",
@@ -241,7 +235,7 @@ public final class Probes {
                 List.of(new Service(Protocol.UDP, port), new Service(Protocol.TCP, port)),
                 service ->
                         service.protocol() == Protocol.UDP
-                                ? new Payload(ByteBuffer.wrap(query.toByteArray()), true)
+                                ? new Payload(ByteBuffer.wrap(query), true)
                                 : Payload.NONE);
     }
 

@@ -55,7 +55,7 @@ public final class DnsQuery {
     public static Response ask(InetSocketAddress server, String name, DnsRecordType type, int tries)
             throws IOException {
         try {
-            byte[] query = query(name, type);
+            byte[] query = encode(IDS.nextInt(), name, type);
             ByteBuf response = overUdp(server, query, tries);
             boolean isTruncated = (response.getUnsignedShort(FLAGS_OFFSET) & TRUNCATED) != 0;
             return decode(isTruncated ? overTcp(server, query) : response);
@@ -71,11 +71,16 @@ public final class DnsQuery {
         }
     }
 
-    private static byte[] query(String name, DnsRecordType type) throws Exception {
+    /** A recursive query with one question. */
+    public static byte[] encode(int id, String name, DnsRecordType type) {
         ByteBuf out = Unpooled.buffer();
-        out.writeShort(IDS.nextInt()).writeShort(RECURSION_DESIRED);
+        out.writeShort(id).writeShort(RECURSION_DESIRED);
         out.writeShort(1).writeShort(0).writeInt(0);
-        DnsRecordEncoder.DEFAULT.encodeQuestion(new DefaultDnsQuestion(name, type), out);
+        try {
+            DnsRecordEncoder.DEFAULT.encodeQuestion(new DefaultDnsQuestion(name, type), out);
+        } catch (Exception e) {
+            throw new IllegalArgumentException("not a DNS name: " + name, e);
+        }
         return ByteBufUtil.getBytes(out);
     }
 
