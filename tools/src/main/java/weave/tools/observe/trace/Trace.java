@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import weave.core.overlay.OverlayStatus;
 import weave.core.overlay.OverlaySwitch;
 import weave.core.peer.PeerName;
@@ -68,42 +69,49 @@ public final class Trace {
      * @param whyRelayed takes the peer at the other end
      */
     public String render(List<PeerName> path, Function<PeerName, Optional<String>> whyRelayed) {
+        return text(path, links(path), whyNotDirect(path, whyRelayed));
+    }
+
+    private String text(List<PeerName> path, List<List<String>> links, Optional<String> notDirect) {
         PeerName from = path.getFirst();
         if (path.size() == 1) {
             return label(from) + ": both are here, frames do not leave the host's bridge\n";
         }
         StringBuilder text = new StringBuilder();
         for (int hop = 1; hop < path.size(); hop++) {
-            PeerName here = path.get(hop - 1);
-            PeerName next = path.get(hop);
             text.append(
                     String.format(
                             Locale.ROOT,
                             "%2d  %s -> %s  %s%n",
                             hop,
-                            label(here),
-                            label(next),
-                            String.join(", ", link(here, next))));
+                            label(path.get(hop - 1)),
+                            label(path.get(hop)),
+                            String.join(", ", links.get(hop - 1))));
         }
         text.append("    ").append(reason(path)).append('\n');
-        whyNotDirect(path, whyRelayed)
-                .ifPresent(why -> text.append("    not direct: ").append(why).append('\n'));
+        notDirect.ifPresent(why -> text.append("    not direct: ").append(why).append('\n'));
         return text.toString();
     }
 
     /** The hops as data, with the text of {@link #render}. */
     String json(List<PeerName> path, Function<PeerName, Optional<String>> whyRelayed) {
+        List<List<String>> links = links(path);
+        Optional<String> notDirect = whyNotDirect(path, whyRelayed);
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         ArrayNode hops = body.putArray("hops");
         for (int hop = 1; hop < path.size(); hop++) {
-            PeerName here = path.get(hop - 1);
-            PeerName next = path.get(hop);
-            ObjectNode ends =
-                    hops.addObject().put("from", here.toString()).put("to", next.toString());
-            link(here, next).forEach(ends.putArray("facts")::add);
+            ObjectNode ends = hops.addObject();
+            ends.put("from", path.get(hop - 1).toString()).put("to", path.get(hop).toString());
+            links.get(hop - 1).forEach(ends.putArray("facts")::add);
         }
-        whyNotDirect(path, whyRelayed).ifPresent(why -> body.put("notDirect", why));
-        return body.put("text", render(path, whyRelayed)).toString();
+        notDirect.ifPresent(why -> body.put("notDirect", why));
+        return body.put("text", text(path, links, notDirect)).toString();
+    }
+
+    private List<List<String>> links(List<PeerName> path) {
+        return IntStream.range(1, path.size())
+                .mapToObj(hop -> link(path.get(hop - 1), path.get(hop)))
+                .toList();
     }
 
     private Optional<String> whyNotDirect(
