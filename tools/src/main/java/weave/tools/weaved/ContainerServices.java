@@ -63,14 +63,12 @@ record ContainerServices(
     }
 
     private AttachService attach(Optional<BridgeWatch> watch) {
-        boolean showsCallers =
-                config.of(IpamOptions.class).filter(IpamSettings::showsCallers).isPresent();
         NameRegistry names = dns.map(DnsService::registry).orElse(NameRegistry.none());
         return new AttachService(
                 config.node(),
                 target,
                 watch,
-                showsCallers,
+                config.showsCallers(),
                 store,
                 monitor,
                 pool,
@@ -148,7 +146,7 @@ record ContainerServices(
                 monitor,
                 attach.attacher(),
                 workloads,
-                Optional.of(config.dns()).filter(DnsConfig::enabled).map(DnsConfig::domain),
+                config.enabledDns().map(DnsConfig::domain),
                 () -> dns.flatMap(DnsService::addressForContainers),
                 config.of(PluginOptions.class).map(PluginSettings::drivers).orElse(Set.of()));
     }

@@ -90,6 +90,14 @@ public final class DaemonConfig {
                 .orElse(dns);
     }
 
+    Optional<DnsConfig> enabledDns() {
+        return Optional.of(dns()).filter(DnsConfig::enabled);
+    }
+
+    boolean showsCallers() {
+        return of(IpamOptions.class).filter(IpamSettings::showsCallers).isPresent();
+    }
+
     DatapathConfig datapath() {
         return new DatapathConfig(
                 node,

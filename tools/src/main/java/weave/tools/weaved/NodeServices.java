@@ -135,7 +135,7 @@ final class NodeServices {
         this.loop = loop;
         ipamSettings = config.of(IpamOptions.class);
         range = ipamSettings.map(IpamSettings::range);
-        dnsSettings = Optional.of(config.dns()).filter(DnsConfig::enabled);
+        dnsSettings = config.enabledDns();
         domain = dnsSettings.map(DnsConfig::domain);
         // A rehearsal has no datapath, and must leave Docker alone.
         Optional<DockerClient> docker =
@@ -381,8 +381,7 @@ final class NodeServices {
     private Optional<PolicyService> policy(
             HostService hosts, Optional<DirectoryService> directory, Optional<DnsService> dns) {
         PolicySources sources = new PolicySources(config, store, hosts, cluster);
-        boolean showsCallers = ipamSettings.filter(IpamSettings::showsCallers).isPresent();
-        Supplier<List<PolicySource>> nodes = () -> sources.nodes(showsCallers);
+        Supplier<List<PolicySource>> nodes = () -> sources.nodes(config.showsCallers());
         PolicySettings settings = config.of(PolicyOptions.class);
         host.datapath().ifPresent(_ -> workloads.protectIdentities(settings.isOn(), store));
         return host.datapath()
