@@ -14,7 +14,6 @@ import weave.tools.host.ContainerSwitch;
 import weave.tools.host.OdpNames;
 import weave.tools.host.WeaveBridge;
 import weave.tools.host.WeaveDatapath;
-import weave.tools.host.monitor.HostState;
 import weave.tools.support.HostException;
 
 /** What containers are plugged into: a bridge, or Open vSwitch's datapath in its place. */
@@ -96,7 +95,7 @@ public final class NodeBridge {
                 return;
             }
             int index = links.byName(config.bridge()).map(Link::index).orElse(-1);
-            for (Link link : HostState.KERNEL.snapshot().links()) {
+            for (Link link : links.all()) {
                 if (link.masterIndex() == index && isPort.test(link)) {
                     links.delete(link);
                 }

@@ -182,7 +182,7 @@ public final class HostReset {
     private static List<String> removeLinks(String bridge) {
         try (Links links = new Links()) {
             int index = links.byName(bridge).map(Link::index).orElse(-1);
-            for (Link link : HostState.KERNEL.snapshot().links()) {
+            for (Link link : links.all()) {
                 boolean isPort = link.masterIndex() == index && isContainerPort(link);
                 boolean isTap = link.name().equals(WeaveBridge.tapName(bridge));
                 boolean isBridge = link.name().equals(bridge) && link.kind().equals("bridge");
