@@ -31,21 +31,23 @@ record BridgeAddresses(HostState host, String bridge) {
      * Adds an address that the bridge does not have.
      *
      * @param isUnique whether to announce it and skip duplicate address detection
+     * @return whether it was added
      */
-    void add(Cidr cidr, boolean isUnique) {
+    boolean add(Cidr cidr, boolean isUnique) {
         if (list().contains(cidr)) {
-            return;
+            return false;
         }
         try (Links links = new Links();
                 Addresses addresses = new Addresses()) {
             Optional<Link> link = links.byName(bridge);
             if (link.isEmpty() || ContainerInterface.of(addresses, link.get()).contains(cidr)) {
-                return;
+                return false;
             }
             InterfaceAddresses.add(addresses, link.get(), cidr, isUnique);
             if (isUnique) {
                 InterfaceAddresses.announce(link.get(), cidr, true);
             }
+            return true;
         }
     }
 

@@ -27,9 +27,12 @@ record ExposedTwins(BridgeAddresses bridge, AddressPool pool) {
                 .map(cidr -> new Exposed(cidr, isMasqueraded, one.names()));
     }
 
-    /** Adds those of the addresses and their twins that the bridge lacks. */
-    void configure(Collection<Exposed> exposed) {
-        of(exposed).forEach(one -> bridge.add(one.cidr(), pool.twins().isManaged(one.cidr())));
+    /** Adds those of the addresses and their twins that the bridge lacks, and returns them. */
+    List<Cidr> configure(Collection<Exposed> exposed) {
+        return of(exposed).stream()
+                .map(Exposed::cidr)
+                .filter(cidr -> bridge.add(cidr, pool.twins().isManaged(cidr)))
+                .toList();
     }
 
     /** Removes an address and its twin from the bridge. */

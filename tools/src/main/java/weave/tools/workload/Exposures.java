@@ -371,12 +371,9 @@ public final class Exposures {
      * @throws LinuxException if the kernel refuses
      */
     synchronized void repair() {
-        List<Cidr> before = addresses.list();
-        twins.configure(exposed.values());
-        List<Cidr> restored = new ArrayList<>(exposed.keySet());
-        restored.removeAll(before);
-        restored.retainAll(addresses.list());
-        restored.forEach(cidr -> LOG.log(Level.INFO, "restored " + cidr + " on bridge " + bridge));
+        twins.configure(exposed.values()).stream()
+                .filter(exposed::containsKey)
+                .forEach(cidr -> LOG.log(Level.INFO, "restored " + cidr + " on bridge " + bridge));
         freeWhatIsGone();
     }
 
