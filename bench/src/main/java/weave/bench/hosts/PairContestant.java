@@ -86,7 +86,7 @@ final class PairContestant extends Contestant {
                         ? "the daemons have lost their connection"
                         : "the daemons do not connect; " + firewallAdvice(),
                 () -> connections().stream().allMatch(Objects::nonNull));
-        poll(SETTLE, this::isSettled);
+        Patience.holdsWithin(SETTLE, POLL, this::isSettled);
         require(
                 CONNECT,
                 "the daemons connect, but TCP between the containers does not; check the firewalls'"
@@ -125,20 +125,9 @@ final class PairContestant extends Contestant {
     }
 
     private static void require(Duration atMost, String otherwise, BooleanSupplier condition) {
-        if (!poll(atMost, condition)) {
+        if (!Patience.holdsWithin(atMost, POLL, condition)) {
             throw new BenchException(otherwise);
         }
-    }
-
-    private static boolean poll(Duration atMost, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + atMost.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                return false;
-            }
-            Patience.pause(POLL);
-        }
-        return true;
     }
 
     /** Records the connection's state. A fallback stays recorded if it ends. */

@@ -21,13 +21,22 @@ public final class Patience {
      */
     public static void until(
             Duration atMost, Supplier<String> otherwise, BooleanSupplier condition) {
+        if (!holdsWithin(atMost, POLL, condition)) {
+            throw new BenchException(otherwise.get());
+        }
+    }
+
+    /** Polls {@code condition} at this interval; false if it does not hold in time. */
+    public static boolean holdsWithin(
+            Duration atMost, Duration interval, BooleanSupplier condition) {
         long deadline = System.nanoTime() + atMost.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) {
-                throw new BenchException(otherwise.get());
+                return false;
             }
-            pause(POLL);
+            pause(interval);
         }
+        return true;
     }
 
     public static void pause(Duration time) {

@@ -1,6 +1,7 @@
 package weave.bench.traffic;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import weave.bench.lab.Patience;
 import weave.bench.traffic.Responder.Count;
 
@@ -15,12 +16,9 @@ final class Backlog {
 
     /** The receiver's count as soon as it exceeds an amount, or after {@link #DRAIN}. */
     static Count countAbove(Responder receiver, long amount) {
-        long deadline = System.nanoTime() + DRAIN.toNanos();
-        Count count = receiver.count();
-        while (count.amount() == amount && System.nanoTime() - deadline < 0) {
-            Patience.pause(POLL);
-            count = receiver.count();
-        }
-        return count;
+        AtomicReference<Count> last = new AtomicReference<>();
+        Patience.holdsWithin(
+                DRAIN, POLL, () -> last.updateAndGet(_ -> receiver.count()).amount() != amount);
+        return last.get();
     }
 }
