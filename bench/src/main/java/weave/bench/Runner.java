@@ -13,8 +13,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import weave.bench.lab.BenchException;
+import weave.bench.lab.Json;
 import weave.bench.report.Environment;
-import weave.bench.report.Json;
 import weave.bench.report.Report;
 
 /**

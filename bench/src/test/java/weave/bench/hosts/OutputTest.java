@@ -20,7 +20,7 @@ import weave.bench.hosts.output.HtmlReport;
 import weave.bench.hosts.output.ResultDiff;
 import weave.bench.hosts.output.SavedResult;
 import weave.bench.lab.BenchException;
-import weave.bench.report.Json;
+import weave.bench.lab.Json;
 import weave.bench.report.Report;
 
 class OutputTest {

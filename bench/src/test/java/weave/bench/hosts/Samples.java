@@ -8,8 +8,8 @@ import weave.bench.compare.Outcome;
 import weave.bench.compare.Plan;
 import weave.bench.compare.Spread;
 import weave.bench.hosts.agent.HostDescription;
+import weave.bench.lab.Json;
 import weave.bench.report.Environment;
-import weave.bench.report.Json;
 import weave.bench.traffic.Metric;
 
 /** Hosts and results for tests that measure nothing. */

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import weave.bench.hosts.agent.HostCounters.Counter;
 import weave.bench.hosts.agent.HostCounters.Ticks;
 import weave.bench.lab.Commands;
+import weave.bench.lab.Json;
 import weave.bench.lab.Namespace;
-import weave.bench.report.Json;
 
 /** Reads {@link HostCounters} from procfs, tc and ethtool. */
 final class CounterReader {

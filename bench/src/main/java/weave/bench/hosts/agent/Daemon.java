@@ -3,8 +3,8 @@ package weave.bench.hosts.agent;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
+import weave.bench.lab.Json;
 import weave.bench.lab.Namespace;
-import weave.bench.report.Json;
 
 /** A weaved on this host, and the temporary container that is attached to it. */
 abstract class Daemon {

@@ -1,4 +1,4 @@
-package weave.bench.report;
+package weave.bench.lab;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
