@@ -1,9 +1,6 @@
 package weave.bench.carrier;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -11,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import weave.bench.lab.Json;
 import weave.bench.lab.Lab;
 import weave.bench.lab.Namespace;
 import weave.bench.lab.Patience;
@@ -25,7 +23,6 @@ public final class WeavedStatus {
     private static final Pattern CIPHER = Pattern.compile("\"cipher\" *: *\"([^\"]+)\"");
     private static final Pattern ENCRYPTED = Pattern.compile(" established +encrypted ");
     private static final int TIMEOUT_MILLIS = 10_000;
-    private static final JsonMapper JSON = new JsonMapper();
 
     /** A daemon first reads the host's rules, which is slow with thousands of services. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
@@ -76,11 +73,7 @@ public final class WeavedStatus {
     /** The JSON at a path; a missing node if there is none. */
     public static JsonNode json(Namespace host, String path) {
         String response = get(host, path);
-        try {
-            return JSON.readTree(response.substring(Math.max(0, response.indexOf('{'))));
-        } catch (JsonProcessingException _) {
-            return MissingNode.getInstance();
-        }
+        return Json.parse(response.substring(Math.max(0, response.indexOf('{'))));
     }
 
     /** Returns the status line on whether containers' frames bypass the bridge, and why not. */
