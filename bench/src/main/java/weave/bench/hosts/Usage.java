@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import weave.bench.hosts.agent.HostCounters;
 import weave.bench.hosts.agent.HostCounters.Counter;
+import weave.bench.lab.CpuTime;
 
 /**
  * The use of one host's resources during a measurement.
@@ -31,8 +32,6 @@ public record Usage(
         static final Share NONE = new Share("", 0);
     }
 
-    private static final double TICKS_PER_SECOND = 100;
-
     static Usage between(HostCounters before, HostCounters after) {
         double seconds = (after.nanos() - before.nanos()) / 1e9;
         Map<Integer, Double> cpus = new HashMap<>();
@@ -49,7 +48,7 @@ public record Usage(
         queues.replaceAll((_, count) -> count / Math.max(1, packets));
         Share thread = largest(increase(before.threadNanos(), after.threadNanos(), seconds * 1e9));
         return new Usage(
-                busyTicks / TICKS_PER_SECOND / seconds,
+                busyTicks / CpuTime.TICKS_PER_SECOND / seconds,
                 largest(cpus),
                 new Share(thread.name.replaceFirst(" [0-9]+$", ""), thread.share),
                 queues.size() > 1 ? largest(queues) : Share.NONE,

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import weave.bench.lab.CpuTime;
 
 /** The processes of a carrier, and the processor time that they have used. */
 public final class Daemons {
     private static final double NANOS = 1e9;
-    private static final double TICKS_PER_SECOND = 100;
 
     private final List<Long> pids;
 
@@ -44,7 +44,8 @@ public final class Daemons {
      * and of programs that it has run, too.
      */
     public double cpuSecondsSinceStart() {
-        return pids.stream().mapToLong(Daemons::ticks).average().orElse(0) / TICKS_PER_SECOND;
+        double ticks = pids.stream().mapToLong(Daemons::ticks).average().orElse(0);
+        return ticks / CpuTime.TICKS_PER_SECOND;
     }
 
     /** Returns what each process has in memory, in MB, files that it maps included. */
@@ -80,16 +81,7 @@ public final class Daemons {
 
     private static long cpuNanos(long pid) {
         try (Stream<Path> threads = Files.list(Path.of("/proc/" + pid + "/task"))) {
-            return threads.mapToLong(thread -> threadNanos(thread.resolve("schedstat"))).sum();
-        } catch (IOException gone) {
-            return 0;
-        }
-    }
-
-    /** Returns the first number in a thread's proc_pid_schedstat(5): its processor time. */
-    private static long threadNanos(Path file) {
-        try {
-            return Long.parseLong(Files.readString(file).split(" ", 2)[0]);
+            return threads.mapToLong(CpuTime::threadNanos).sum();
         } catch (IOException gone) {
             return 0;
         }

@@ -5,6 +5,7 @@ import java.util.List;
 import weave.bench.carrier.Ends;
 import weave.bench.lab.BenchException;
 import weave.bench.lab.Commands;
+import weave.bench.lab.CpuTime;
 
 /** Measures what TCP streams carry together, and how much processor time that takes. */
 public final class TcpProbe implements PathProbe {
@@ -84,12 +85,12 @@ public final class TcpProbe implements PathProbe {
 
     @Override
     public void measure(Ends ends, Daemons daemons, Figures into) {
-        double machineBefore = Machine.cpuSeconds();
+        double machineBefore = CpuTime.machineSeconds();
         double daemonsBefore = daemons.cpuSeconds();
         TcpStream.Result result = stream.run(ends, streams, seconds);
         double gigabytes = result.bytes() / GIGABYTE;
         into.put(throughput, result.gigabitsPerSecond());
-        into.put(cpu, (Machine.cpuSeconds() - machineBefore) / gigabytes);
+        into.put(cpu, (CpuTime.machineSeconds() - machineBefore) / gigabytes);
         into.put(daemonCpu, (daemons.cpuSeconds() - daemonsBefore) / gigabytes);
         if (result.retransmits() >= 0) {
             into.put(retransmits, result.retransmits());

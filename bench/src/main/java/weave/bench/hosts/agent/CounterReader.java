@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import weave.bench.hosts.agent.HostCounters.Counter;
 import weave.bench.hosts.agent.HostCounters.Ticks;
 import weave.bench.lab.Commands;
+import weave.bench.lab.CpuTime;
 import weave.bench.lab.Json;
 import weave.bench.lab.Namespace;
 
@@ -120,24 +121,14 @@ final class CounterReader {
         return sizes.length == 3 ? Long.parseLong(sizes[2]) : Integer.MAX_VALUE;
     }
 
-    /** Busy are user, nice, system, irq and softirq; idle are idle and iowait. */
     static Map<Integer, Ticks> cpus(String stat) {
         Map<Integer, Ticks> cpus = new HashMap<>();
         for (String line : stat.lines().filter(one -> one.matches("cpu[0-9].*")).toList()) {
-            String[] fields = line.split(" +");
             cpus.put(
-                    Integer.valueOf(fields[0].substring("cpu".length())),
-                    new Ticks(sum(fields, 1, 2, 3, 6, 7), sum(fields, 4, 5)));
+                    Integer.valueOf(line.substring("cpu".length(), line.indexOf(' '))),
+                    new Ticks(CpuTime.busyTicks(line), CpuTime.idleTicks(line)));
         }
         return cpus;
-    }
-
-    private static long sum(String[] fields, int... columns) {
-        long sum = 0;
-        for (int column : columns) {
-            sum += Long.parseLong(fields[column]);
-        }
-        return sum;
     }
 
     private static Map<String, Long> threads(List<Long> processes) {
@@ -146,10 +137,7 @@ final class CounterReader {
             for (Path thread : ProcFiles.numbered("/proc/" + pid + "/task")) {
                 String name = ProcFiles.read(thread + "/comm");
                 if (name.startsWith("weave-") || name.startsWith("bench-")) {
-                    String nanos = ProcFiles.read(thread + "/schedstat").split(" ")[0];
-                    threads.put(
-                            name + " " + thread.getFileName(),
-                            nanos.isEmpty() ? 0 : Long.parseLong(nanos));
+                    threads.put(name + " " + thread.getFileName(), CpuTime.threadNanos(thread));
                 }
             }
         }
