@@ -1,13 +1,9 @@
 package weave.bench.traffic;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
-import java.net.StandardProtocolFamily;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import weave.bench.carrier.Ends;
@@ -33,30 +29,16 @@ final class BatchAcceptor implements AutoCloseable {
 
     /** Returns when it listens on {@code count} consecutive ports. */
     static BatchAcceptor start(Ends ends, int firstPort, int count) {
+        Endpoint right = new Endpoint(ends.right(), ends.rightIp(), ends.leftIp(), Ports.LOCAL);
         return new BatchAcceptor(
-                ends.right(), ends.right().call(() -> listen(ends.rightIp(), firstPort, count)));
-    }
-
-    private static List<ServerSocketChannel> listen(String ip, int firstPort, int count)
-            throws IOException {
-        List<ServerSocketChannel> listeners = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                ServerSocketChannel listener =
-                        ServerSocketChannel.open(StandardProtocolFamily.INET);
-                listeners.add(listener);
-                listener.bind(new InetSocketAddress(ip, firstPort + i), BACKLOG);
-                listener.configureBlocking(false);
-            }
-            return listeners;
-        } catch (IOException e) {
-            listeners.forEach(BatchAcceptor::closeListener);
-            throw e;
-        }
+                ends.right(), TcpStreams.listeners(right, firstPort, count, BACKLOG));
     }
 
     private Void run() throws IOException {
         Affinity.pinToLast();
+        for (ServerSocketChannel listener : listeners) {
+            listener.configureBlocking(false);
+        }
         while (!isClosed) {
             for (ServerSocketChannel listener : listeners) {
                 drain(listener);
@@ -78,15 +60,7 @@ final class BatchAcceptor implements AutoCloseable {
         try {
             Namespace.await(task);
         } finally {
-            listeners.forEach(BatchAcceptor::closeListener);
-        }
-    }
-
-    private static void closeListener(ServerSocketChannel listener) {
-        try {
-            listener.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            listeners.forEach(TcpStreams::closeQuietly);
         }
     }
 }

@@ -3,7 +3,6 @@ package weave.bench.traffic;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import weave.bench.lab.Namespace;
@@ -13,19 +12,12 @@ final class ConnectionAcceptor implements Responder {
     /** After a lost handshake it waits for one port, while the others' queues grow. */
     private static final int BACKLOG = 4096;
 
-    private final List<ServerSocketChannel> listeners = new ArrayList<>();
+    private final List<ServerSocketChannel> listeners;
     private final FutureTask<Void> task;
 
     ConnectionAcceptor(Endpoint endpoint) {
-        try {
-            for (int i = 0; i < Ports.CONNECTIONS; i++) {
-                listeners.add(
-                        TcpStreams.listener(endpoint, endpoint.ports().connection(i), BACKLOG));
-            }
-        } catch (RuntimeException e) {
-            listeners.forEach(TcpStreams::closeQuietly);
-            throw e;
-        }
+        int firstPort = endpoint.ports().connection(0);
+        listeners = TcpStreams.listeners(endpoint, firstPort, Ports.CONNECTIONS, BACKLOG);
         task = endpoint.namespace().begin("bench-server", this::run);
     }
 

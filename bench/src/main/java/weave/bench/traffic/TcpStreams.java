@@ -84,7 +84,22 @@ final class TcpStreams implements Responder {
         return streams;
     }
 
-    static ServerSocketChannel listener(Endpoint endpoint, int port, int backlog) {
+    /** Listens on consecutive ports: on all of them, or after a failure on none. */
+    static List<ServerSocketChannel> listeners(
+            Endpoint endpoint, int firstPort, int count, int backlog) {
+        List<ServerSocketChannel> listeners = new ArrayList<>();
+        try {
+            for (int i = 0; i < count; i++) {
+                listeners.add(listener(endpoint, firstPort + i, backlog));
+            }
+            return listeners;
+        } catch (RuntimeException e) {
+            listeners.forEach(TcpStreams::closeQuietly);
+            throw e;
+        }
+    }
+
+    private static ServerSocketChannel listener(Endpoint endpoint, int port, int backlog) {
         return endpoint.namespace()
                 .call(() -> {
                     ServerSocketChannel listener = ServerSocketChannel.open(endpoint.family());
