@@ -20,6 +20,13 @@ final class Options {
         }
     }
 
+    /** The value of an option from 1 to {@code max}; in a smoke test its default is 1. */
+    static int count(CommandSpec command, String option, int value, int max, boolean isSmall) {
+        checkRange(command, option, value, 1, max);
+        boolean isGiven = command.commandLine().getParseResult().hasMatchedOption(option);
+        return isSmall && !isGiven ? 1 : value;
+    }
+
     /** Refuses a number below {@code min} or above {@code max}. */
     static void checkRange(CommandSpec command, String option, int number, int min, int max) {
         check(

@@ -36,9 +36,6 @@ final class OutageOptions {
     }
 
     int rounds() {
-        Options.checkRange(command, "--rounds", rounds, 1, Options.ROUNDS_MAX);
-        return small && !command.commandLine().getParseResult().hasMatchedOption("--rounds")
-                ? 1
-                : rounds;
+        return Options.count(command, "--rounds", rounds, Options.ROUNDS_MAX, small);
     }
 }

@@ -43,18 +43,10 @@ final class RoundOptions {
     }
 
     int rounds() {
-        int count = isCutShort("--rounds") ? 1 : rounds;
-        Options.checkRange(command, "--rounds", count, 1, Options.ROUNDS_MAX);
-        return count;
+        return Options.count(command, "--rounds", rounds, Options.ROUNDS_MAX, small);
     }
 
     int seconds() {
-        int each = isCutShort("--seconds") ? 1 : seconds;
-        Options.checkRange(command, "--seconds", each, 1, SECONDS_MAX);
-        return each;
-    }
-
-    private boolean isCutShort(String option) {
-        return small && !command.commandLine().getParseResult().hasMatchedOption(option);
+        return Options.count(command, "--seconds", seconds, SECONDS_MAX, small);
     }
 }
