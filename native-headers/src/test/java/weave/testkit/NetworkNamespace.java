@@ -161,6 +161,11 @@ public final class NetworkNamespace implements AutoCloseable {
         }
     }
 
+    /** Like {@link #call}, but an exception fails the test. */
+    public <T> T callOrFail(Callable<T> work) {
+        return Unchecked.call(() -> call(work));
+    }
+
     /** Moves the calling thread into the namespace, for the rest of its life. */
     public void enter() {
         CallState state = new CallState();

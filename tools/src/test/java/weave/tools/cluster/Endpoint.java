@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
+import weave.testkit.Unchecked;
 
 /**
  * A pod, a node or the outside, as a client and a server. The sockets are the test's own, opened in
@@ -157,7 +158,7 @@ final class Endpoint implements AutoCloseable {
                 () -> name + " to " + what + ": want " + expected + ", got " + last.get(),
                 SOON,
                 () -> {
-                    last.set(unchecked(request));
+                    last.set(Unchecked.call(request));
                     return last.get().matches(expected);
                 });
     }
@@ -173,15 +174,7 @@ final class Endpoint implements AutoCloseable {
     }
 
     private <T> T inside(Callable<T> work) {
-        return unchecked(() -> namespace.call(work));
-    }
-
-    private static <T> T unchecked(Callable<T> work) {
-        try {
-            return work.call();
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
+        return namespace.callOrFail(work);
     }
 
     @Override

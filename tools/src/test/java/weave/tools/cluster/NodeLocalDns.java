@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.testkit.Await;
+import weave.testkit.Unchecked;
 import weave.tools.domains.DnsMessages;
 import weave.tools.domains.DomainClient;
 
@@ -85,11 +86,7 @@ final class NodeLocalDns implements AutoCloseable {
     }
 
     private static List<InetAddress> askCache(DomainClient client) {
-        try {
-            return client.resolve("cache.test", DnsMessages.A);
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
+        return Unchecked.call(() -> client.resolve("cache.test", DnsMessages.A));
     }
 
     private String rules(String verb) {

@@ -3,7 +3,6 @@ package weave.tools.hosts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.tc.Filter;
@@ -20,9 +19,8 @@ import weave.linux.bpf.Tcx;
 record AttachedProgram(Link link, Hook hook, String name, int id, Optional<Filter> filter) {
     /** All of a host; those of one hook are in the order in which they run. */
     static List<AttachedProgram> list(Host host) {
-        return call(
-                host,
-                () -> {
+        return host.namespace()
+                .callOrFail(() -> {
                     List<AttachedProgram> all = new ArrayList<>();
                     try (Links links = new Links();
                             TrafficControl tc = new TrafficControl()) {
@@ -53,14 +51,6 @@ record AttachedProgram(Link link, Hook hook, String name, int id, Optional<Filte
         return new AttachedProgram(link, hook, name, id, filter);
     }
 
-    static <T> T call(Host host, Callable<T> work) {
-        try {
-            return host.namespace().call(work);
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
-    }
-
     boolean isWeaved() {
         return name.startsWith("weave_");
     }
@@ -80,9 +70,8 @@ record AttachedProgram(Link link, Hook hook, String name, int id, Optional<Filte
     }
 
     void detach(Host host) {
-        call(
-                host,
-                () -> {
+        host.namespace()
+                .callOrFail(() -> {
                     try (TrafficControl tc = new TrafficControl();
                             BpfProgram program = BpfProgram.ofId(id)) {
                         filter.ifPresentOrElse(

@@ -28,6 +28,7 @@ import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.testkit.Soak;
+import weave.testkit.Unchecked;
 import weave.tools.flows.model.FlowJson;
 
 /** BIG TCP between real daemons. Direct routing carries it on kernels whose VXLAN does not. */
@@ -265,12 +266,6 @@ class BigTcpIT {
         Await.until(
                 link + " has a GSO limit of " + size,
                 Host.SOON,
-                () -> {
-                    try {
-                        return limits(namespace, link).gsoIpv4() == size;
-                    } catch (Exception e) {
-                        throw new AssertionError(e);
-                    }
-                });
+                () -> Unchecked.call(() -> limits(namespace, link)).gsoIpv4() == size);
     }
 }

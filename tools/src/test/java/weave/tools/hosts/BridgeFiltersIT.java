@@ -73,11 +73,7 @@ class BridgeFiltersIT extends FilteredHosts {
     private static boolean hasProgramAtTcx(Host host, String port) {
         String file = "/sys/class/net/" + port + "/ifindex";
         String index = host.namespace().run("cat", file).orFail().strip();
-        try {
-            return host.namespace().call(() -> BypassPrograms.at(Integer.parseInt(index)) > 0);
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
+        return host.namespace().callOrFail(() -> BypassPrograms.at(Integer.parseInt(index)) > 0);
     }
 
     /** Whether datagrams to right's port of {@link Traffic#udpEcho} come to it, and back. */

@@ -112,18 +112,14 @@ class ConnectionBypassIT extends ConnectionBypassCases {
     }
 
     private static boolean hasHostProgram(Host host, String name) {
-        try {
-            return host.namespace()
-                    .call(() -> {
-                        try (Links links = new Links()) {
-                            return links.byName(name).stream()
-                                    .flatMap(link -> Tcx.descriptions(link.index(), false).stream())
-                                    .anyMatch(program -> program.name().equals("weave_policy_h"));
-                        }
-                    });
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
+        return host.namespace()
+                .callOrFail(() -> {
+                    try (Links links = new Links()) {
+                        return links.byName(name).stream()
+                                .flatMap(link -> Tcx.descriptions(link.index(), false).stream())
+                                .anyMatch(program -> program.name().equals("weave_policy_h"));
+                    }
+                });
     }
 
     @Test

@@ -90,9 +90,8 @@ final class MonitoringAgent implements AutoCloseable {
     }
 
     private void change(Consumer<TrafficControl> work) {
-        AttachedProgram.call(
-                host,
-                () -> {
+        host.namespace()
+                .callOrFail(() -> {
                     try (TrafficControl tc = new TrafficControl()) {
                         work.accept(tc);
                     }

@@ -119,21 +119,17 @@ class ProbeIT {
     }
 
     private boolean connects(String address) {
-        try {
-            return source.namespace()
-                    .call(() -> {
-                        try (Socket socket = new Socket()) {
-                            socket.connect(
-                                    new InetSocketAddress(InetAddress.ofLiteral(address), PORT),
-                                    700);
-                            return true;
-                        } catch (IOException _) {
-                            return false;
-                        }
-                    });
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
+        return source.namespace()
+                .callOrFail(() -> {
+                    try (Socket socket = new Socket()) {
+                        socket.connect(
+                                new InetSocketAddress(InetAddress.ofLiteral(address), PORT),
+                                700);
+                        return true;
+                    } catch (IOException _) {
+                        return false;
+                    }
+                });
     }
 
     /** On a busy machine one connection may also just be slow. */

@@ -75,11 +75,7 @@ final class RawLink {
 
     void send(List<byte[]> frames) {
         int index = Integer.parseInt(attribute("ifindex"));
-        try {
-            namespace.call(Executors.callable(() -> send(index, frames)));
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
+        namespace.callOrFail(Executors.callable(() -> send(index, frames)));
     }
 
     /** Uses one socket for all frames, as closing a packet socket takes milliseconds. */

@@ -175,11 +175,7 @@ class RepairIT {
 
     private static int bypassPrograms(Host host) {
         int port = port(host);
-        try {
-            return host.namespace().call(() -> BypassPrograms.at(port));
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
+        return host.namespace().callOrFail(() -> BypassPrograms.at(port));
     }
 
     private static void awaitState(Host host, String wanted, String damage) {

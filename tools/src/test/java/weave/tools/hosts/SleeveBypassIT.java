@@ -255,10 +255,6 @@ class SleeveBypassIT {
 
     private int programsAtPort() {
         String index = sleeve.namespace().ip("-o link show " + PORT).split(":")[0];
-        try {
-            return sleeve.namespace().call(() -> BypassPrograms.at(Integer.parseInt(index)));
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
+        return sleeve.namespace().callOrFail(() -> BypassPrograms.at(Integer.parseInt(index)));
     }
 }

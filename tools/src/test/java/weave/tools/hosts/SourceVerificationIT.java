@@ -30,6 +30,7 @@ import weave.linux.bpf.BpfProgram;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
+import weave.testkit.Unchecked;
 
 /** With policy on, a container or guest cannot send from the addresses of others. */
 @Privileged
@@ -358,11 +359,7 @@ class SourceVerificationIT {
     }
 
     private static boolean passes(Callable<Boolean> probe) {
-        try {
-            return probe.call();
-        } catch (Exception unexpected) {
-            throw new AssertionError(unexpected);
-        }
+        return Unchecked.call(probe);
     }
 
     @Test

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +34,7 @@ import weave.gossip.dns.Names;
 import weave.gossip.dns.Nameserver;
 import weave.gossip.dns.RecordType;
 import weave.testkit.Await;
+import weave.testkit.Unchecked;
 
 /** The server over real sockets of the loopback, with servers upstream that tests make up. */
 class DnsServerTest {
@@ -302,18 +302,10 @@ class DnsServerTest {
                 "all orders",
                 Duration.ofSeconds(20),
                 () -> {
-                    orders.add(unchecked(() -> lines("web", "", "A")));
+                    orders.add(Unchecked.call(() -> lines("web", "", "A")));
                     return orders.size() == 6;
                 });
         assertEquals(3, new TreeSet<>(orders.iterator().next()).size());
-    }
-
-    private static <T> T unchecked(Callable<T> call) {
-        try {
-            return call.call();
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
     }
 
     @Test

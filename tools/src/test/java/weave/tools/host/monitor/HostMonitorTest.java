@@ -131,11 +131,7 @@ class HostMonitorTest {
     }
 
     private boolean isExpiring(InetAddress address) {
-        try {
-            return host.call(monitor::snapshot).isExpiring(address);
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
+        return host.callOrFail(monitor::snapshot).isExpiring(address);
     }
 
     @Test
