@@ -127,15 +127,15 @@ class DockerSwarmIT {
         int logged = worker.log().length();
         worker.launch();
         Await.until("the plugin's daemon starts", Host.SOON, () -> !daemonPid(two).isEmpty());
-        String pid = daemonPid(two);
-        two.namespace().run("kill", "-STOP", pid).orFail();
+        long pid = Long.parseLong(daemonPid(two));
+        two.signal("STOP", pid);
         try {
             Await.until(
                     () -> "Docker has started its plugins: " + worker.log(),
                     Host.SOON,
                     () -> worker.log().indexOf("Loading containers: start", logged) >= 0);
         } finally {
-            two.namespace().run("kill", "-CONT", pid);
+            two.signal("CONT", pid);
         }
         worker.awaitAnswers();
     }

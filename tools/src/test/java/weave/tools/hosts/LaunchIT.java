@@ -320,6 +320,6 @@ class LaunchIT {
     }
 
     private void kill(String pid) {
-        host.namespace().run("kill", "-KILL", pid).orFail();
+        host.signal("KILL", Long.parseLong(pid));
     }
 }
