@@ -157,16 +157,11 @@ released_image() {
         && "$top/tools/image" --package "$2/weaved.deb" && mv "$2"/weaved-*-image-*.tar "$2/image.tar"
 }
 
-# unpack_sid FOLDER: unpacks today's packages into FOLDER/root. apt checks the signatures, with lists
-# and settings of its own; nothing is installed.
+# unpack_sid FOLDER: unpacks today's packages into FOLDER/root; nothing is installed.
 unpack_sid() (
-    mirror=$(debian_mirror)
-    mkdir -p "$1"/{lists/partial,cache/archives/partial,root} && cd "$1" || exit
-    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${mirror:-http://deb.debian.org/debian/} sid main" \
-        >sources.list
-    options=(-qq -o "Dir::State::Lists=$1/lists" -o "Dir::Cache=$1/cache" -o "Dir::Etc::SourceList=$1/sources.list"
-        -o Dir::Etc::SourceParts=/dev/null -o Dir::State::status=/dev/null -o APT::Sandbox::User=root)
-    apt-get "${options[@]}" update && apt-get "${options[@]}" download "${SID_PACKAGES[@]}" || exit
+    . "$top/tools/src/debian.sh"
+    use_debian "$(dpkg --print-architecture)" sid
+    mkdir -p "$1/root" && cd "$1" && debian_apt apt-get download "${SID_PACKAGES[@]}" || exit
     for package in *.deb; do
         say "from sid: $package"
         dpkg-deb -x "$package" root || exit
