@@ -1,15 +1,11 @@
 package weave.tools.cni;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -22,15 +18,12 @@ import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.link.Namespace;
-import weave.kernel.link.VethEnd;
-import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.host.firewall.PublishedPorts;
 import weave.tools.support.KeyedSequencer;
 import weave.tools.workload.AddressPool;
 import weave.tools.workload.AttachException;
 import weave.tools.workload.Cable;
-import weave.tools.workload.ContainerInterface;
 import weave.tools.workload.ContainerRoute;
 import weave.tools.workload.HostEnds;
 import weave.tools.workload.LocalSwitch;
@@ -42,15 +35,9 @@ import weave.tools.workload.WorkloadRegistry;
  * about the same attachment are serialized. Failures are {@link CniException}s.
  */
 final class AttachmentManager {
-    /** Runtimes retry for minutes, so failing with a reason is better than waiting longer. */
-    private static final Duration ALLOCATION_TIMEOUT = Duration.ofSeconds(5);
-
-    private static final Logger LOG = System.getLogger("weaved.cni");
-
     private final LocalSwitch target;
     private final HostEnds host;
     private final AddressPool pool;
-    private final AddressPool poolWithTimeout;
     private final WorkloadRegistry registry;
     private final PublishedPorts publishedPorts;
     private final AttachmentFiles files;
@@ -78,9 +65,6 @@ final class AttachmentManager {
      */
     record Attached(Cable veth, List<Cidr> addresses, Routing routing) {}
 
-    /** A veth pair that exists, with the container's namespace. */
-    private record Veth(Cable cable, Link port, Namespace namespace) {}
-
     AttachmentManager(
             LocalSwitch target,
             AddressPool pool,
@@ -90,7 +74,6 @@ final class AttachmentManager {
         this.target = target;
         this.host = new HostEnds(target.bridge(), target.ports());
         this.pool = pool;
-        this.poolWithTimeout = pool.within(ALLOCATION_TIMEOUT);
         this.registry = registry;
         this.publishedPorts = publishedPorts;
         this.files = files;
@@ -133,35 +116,12 @@ final class AttachmentManager {
             Namespace namespace,
             Function<List<Cidr>, Routing> router,
             Predicate<Attached> respond) {
-        Attachment attachment = spec.attachment();
-        locked(
-                attachment,
-                () -> {
-                    removeStalePort(attachment, namespace);
-                    removeUnless(
-                            attachment,
-                            () -> {
-                                Supplier<List<Cidr>> allocation = beginAllocation(spec);
-                                Veth veth = createVeth(spec, namespace);
-                                return configure(spec, veth, allocation.get(), router, respond);
-                            });
-                });
+        locked(spec.attachment(), () -> add(spec).run(namespace, router, respond));
     }
 
     /** Creates an interface that is down and has no addresses, for a delegated IPAM plugin. */
     void prepare(InterfaceSpec spec, Namespace namespace, BooleanSupplier respond) {
-        Attachment attachment = spec.attachment();
-        locked(
-                attachment,
-                () -> {
-                    removeStalePort(attachment, namespace);
-                    removeUnless(
-                            attachment,
-                            () -> {
-                                createVeth(spec, namespace);
-                                return respond.getAsBoolean();
-                            });
-                });
+        locked(spec.attachment(), () -> add(spec).prepare(namespace, respond));
     }
 
     /** Claims the delegate's addresses, and continues like {@link #attach}. */
@@ -171,46 +131,17 @@ final class AttachmentManager {
             List<Cidr> addresses,
             Function<List<Cidr>, Routing> router,
             Predicate<Attached> respond) {
-        Attachment attachment = spec.attachment();
-        BooleanSupplier steps =
-                () -> {
-                    // Unlike an operator, a delegate cannot know that an unreachable owner has
-                    // not allocated the address, so this claim waits for the owner.
-                    pool.twins()
-                            .inRing(addresses)
-                            .forEach(cidr -> poolWithTimeout.restore(attachment.ident(), cidr));
-                    return configure(spec, prepared(spec, namespace), addresses, router, respond);
-                };
-        locked(attachment, () -> removeUnless(attachment, steps));
-    }
-
-    private void removeUnless(Attachment attachment, BooleanSupplier succeeds) {
-        boolean isDone = false;
-        try {
-            isDone = succeeds.getAsBoolean();
-        } finally {
-            if (!isDone) {
-                remove(attachment);
-            }
-        }
+        locked(spec.attachment(), () -> add(spec).complete(namespace, addresses, router, respond));
     }
 
     /** Only allocates addresses, for {@code weave-ipam}. A repeated call returns the same ones. */
     void allocate(InterfaceSpec spec, Predicate<List<Cidr>> respond) {
-        locked(
-                spec.attachment(),
-                () -> {
-                    boolean isDone = !pool.all(spec.attachment().ident()).isEmpty();
-                    try {
-                        List<Cidr> addresses = beginAllocation(spec).get();
-                        files.write(spec, 0, addresses);
-                        isDone |= respond.test(addresses);
-                    } finally {
-                        if (!isDone) {
-                            remove(spec.attachment());
-                        }
-                    }
-                });
+        locked(spec.attachment(), () -> add(spec).allocate(respond));
+    }
+
+    private AddProcedure add(InterfaceSpec spec) {
+        int mtu = spec.mtu().orElse(target.mtu());
+        return new AddProcedure(spec, mtu, this, host, pool, registry, files);
     }
 
     private void locked(Attachment attachment, Runnable operation) {
@@ -226,123 +157,6 @@ final class AttachmentManager {
                             : CniException.TAKEN;
             throw new CniException(code, refused.getMessage(), refused);
         }
-    }
-
-    /** The supplier blocks until the allocation is on disk; other work can be done meanwhile. */
-    private Supplier<List<Cidr>> beginAllocation(InterfaceSpec spec) {
-        String ident = spec.attachment().ident();
-        // After podman network reload, a static address is listed twice.
-        List<Supplier<Cidr>> pending =
-                spec.addresses().stream()
-                        .distinct()
-                        .map(one -> poolWithTimeout.begin(ident, one))
-                        .toList();
-        int mtu = spec.mtu().orElse(target.mtu());
-        return () -> pool.twins().toConfigure(pending.stream().map(Supplier::get).toList(), mtu);
-    }
-
-    /** If we missed a container's deletion, its old port still exists or is about to vanish. */
-    private void removeStalePort(Attachment attachment, Namespace namespace) {
-        try (Links links = new Links()) {
-            Optional<Link> port = links.byName(attachment.port());
-            if (port.isPresent()) {
-                if (port.get().peerNamespaceId() == links.idOf(namespace)) {
-                    throw interfaceExists(attachment);
-                }
-                remove(attachment);
-            }
-        }
-    }
-
-    private static CniException interfaceExists(Attachment attachment) {
-        return new CniException(
-                CniException.TAKEN,
-                "the container has an interface "
-                        + attachment.interfaceName()
-                        + " already: delete it first");
-    }
-
-    private Veth createVeth(InterfaceSpec spec, Namespace namespace) {
-        Cable cable = cable(spec, namespace, spec.mac());
-        String name = spec.containerName();
-        try {
-            boolean isDelayed = BandwidthChain.delaysPort(spec);
-            Link port = isDelayed ? host.createDetached(cable, name) : host.plugIn(cable, name);
-            return new Veth(cable, port, namespace);
-        } catch (LinuxException refused) {
-            throw refused.errno() == Errno.EEXIST ? interfaceExists(spec.attachment()) : refused;
-        }
-    }
-
-    /** The pair that {@link #prepare} has created, perhaps in an earlier daemon. */
-    private Veth prepared(InterfaceSpec spec, Namespace namespace) {
-        try (Links links = new Links()) {
-            Link port =
-                    links.byName(spec.attachment().port())
-                            .filter(link -> link.peerNamespaceId() == links.idOf(namespace))
-                            .orElseThrow(() ->
-                                    new CniException(
-                                            CniException.TRY_AGAIN_LATER,
-                                            "the interface was removed while the IPAM plugin ran"));
-            OptionalLong mac = OptionalLong.of(Attachment.peerMac(port.mac()));
-            return new Veth(cable(spec, namespace, mac), port, namespace);
-        }
-    }
-
-    private boolean configure(
-            InterfaceSpec spec,
-            Veth pair,
-            List<Cidr> addresses,
-            Function<List<Cidr>, Routing> router,
-            Predicate<Attached> respond) {
-        Cable veth = pair.cable;
-        Link port = pair.port;
-        boolean isDelayed = BandwidthChain.delaysPort(spec);
-        ContainerInterface inside =
-                ContainerInterface.withoutRules(pair.namespace, port.otherEnd(veth.member()));
-        Routing routing = router.apply(addresses);
-        List<ContainerRoute> added =
-                inside.begin(new ContainerInterface.Settings(addresses, routing.routes, false));
-        Attached attached = new Attached(veth, addresses, new Routing(routing.gateways, added));
-        files.write(spec, port.index(), addresses);
-        if (isDelayed) {
-            if (!respond.test(attached)) {
-                return false;
-            }
-            BandwidthChain.awaitPlugin(port, spec.bandwidthTimeout());
-            host.plugInDetached(port, veth.hairpin());
-        }
-        report(
-                spec.attachment(),
-                spec.containerName(),
-                port.index(),
-                veth.member().mac(),
-                addresses,
-                spec.dnsNames());
-        if (!isDelayed && !respond.test(attached)) {
-            return false;
-        }
-        // The runtime does not wait for the gratuitous ARP: the container takes longer to start.
-        try {
-            if (registry.protectsIdentities()) {
-                MacFollower.start(registry, spec.attachment(), pair.namespace, port.index());
-            }
-            host.awaitReady(port.index());
-            inside.announce(addresses);
-        } catch (LinuxException gone) {
-            LOG.log(Level.DEBUG, "no gratuitous ARP sent: {0}", gone.getMessage());
-        }
-        return true;
-    }
-
-    private Cable cable(InterfaceSpec spec, Namespace namespace, OptionalLong mac) {
-        VethEnd random = new VethEnd(spec.attachment().interfaceName()).in(namespace);
-        VethEnd inside = random.withMac(mac.orElse(random.mac()));
-        return new Cable(
-                new VethEnd(spec.attachment().port()).withMac(Attachment.peerMac(inside.mac())),
-                inside,
-                spec.mtu().orElse(target.mtu()),
-                spec.hairpin());
     }
 
     /**
@@ -395,7 +209,7 @@ final class AttachmentManager {
         return pool.range().filter(address::isWithin).isEmpty();
     }
 
-    private void report(
+    void report(
             Attachment attachment,
             String name,
             int port,
@@ -449,7 +263,8 @@ final class AttachmentManager {
         return isDeleted.get();
     }
 
-    private void remove(Attachment attachment) {
+    /** The caller holds the attachment's lock. */
+    void remove(Attachment attachment) {
         // An interrupt must not abort the clean-up.
         boolean wasInterrupted = Thread.interrupted();
         try {

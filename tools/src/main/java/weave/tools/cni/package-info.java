@@ -9,6 +9,7 @@
  *                                     └▶ NetavarkHandler ─┘
  * </pre>
  *
- * <p>{@code CniFiles} installs the plugins, for {@code weave setup-cni} and {@code CniInstaller}.
+ * <p>{@code AddProcedure} has the steps of an ADD. {@code CniFiles} installs the plugins, for
+ * {@code weave setup-cni} and {@code CniInstaller}.
  */
 package weave.tools.cni;
