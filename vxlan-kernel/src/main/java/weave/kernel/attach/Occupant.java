@@ -33,8 +33,7 @@ record Occupant(int programId, Optional<Filter> filter) {
     String programName() {
         Optional<BpfProgram> program =
                 programId == 0 ? Optional.empty() : BpfProgram.find(programId);
-        program.ifPresent(BpfProgram::close);
-        return program.map(found -> found.description().name()).orElse("");
+        return ProgramAttacher.describeAndClose(program).map(one -> one.name()).orElse("");
     }
 
     /** For an operator. The kernel restricts a program's name to letters, digits, _ and a dot. */

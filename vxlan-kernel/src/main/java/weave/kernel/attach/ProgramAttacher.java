@@ -4,6 +4,7 @@ import java.util.Optional;
 import weave.kernel.link.Link;
 import weave.kernel.tc.TrafficControl;
 import weave.linux.bpf.BpfProgram;
+import weave.linux.bpf.BpfProgramDescription;
 
 /**
  * Attaches, finds and removes one component's programs. The {@link ProgramKeeper} keeps them in
@@ -65,6 +66,12 @@ public final class ProgramAttacher implements AutoCloseable {
     /** The same for a slot whose program is a tc filter on every kernel. */
     public Optional<BpfProgram> findFilter(Link link, ProgramSlot slot) {
         return filters.find(link, slot).flatMap(filter -> BpfProgram.find(filter.programId()));
+    }
+
+    /** Closes a program that was just found. Its maps may vanish afterwards. */
+    public static Optional<BpfProgramDescription> describeAndClose(Optional<BpfProgram> found) {
+        found.ifPresent(BpfProgram::close);
+        return found.map(BpfProgram::description);
     }
 
     /** Stops keeping a slot's program, and leaves the link alone. */

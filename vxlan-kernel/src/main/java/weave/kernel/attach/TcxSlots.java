@@ -17,9 +17,7 @@ final class TcxSlots {
     }
 
     static boolean has(Link link, ProgramSlot slot) {
-        Optional<BpfProgram> program = find(link, slot);
-        program.ifPresent(BpfProgram::close);
-        return program.isPresent();
+        return ProgramAttacher.describeAndClose(find(link, slot)).isPresent();
     }
 
     /** Replaces the slot's program in one step. An empty slot of an endpoint program is first. */

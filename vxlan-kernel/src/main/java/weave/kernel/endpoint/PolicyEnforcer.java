@@ -12,6 +12,7 @@ import weave.core.policy.AddressPrefix;
 import weave.core.policy.DomainTables;
 import weave.core.policy.PolicyTables;
 import weave.core.policy.PolicyTables.Sides;
+import weave.kernel.attach.ProgramAttacher;
 import weave.kernel.attach.ProgramKeeper;
 import weave.kernel.endpoint.PolicyLayouts.State;
 import weave.kernel.link.Link;
@@ -139,9 +140,7 @@ public final class PolicyEnforcer implements AutoCloseable {
         for (Link link : ports(all, bridge)) {
             Optional<BpfProgram> program = programs.find(link, PortPrograms.FROM_CONTAINER);
             if (program.isPresent()) {
-                try (BpfProgram found = program.get()) {
-                    return found.description().mapIds();
-                }
+                return ProgramAttacher.describeAndClose(program).orElseThrow().mapIds();
             }
         }
         return List.of();

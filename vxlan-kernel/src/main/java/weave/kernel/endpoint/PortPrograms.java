@@ -163,9 +163,7 @@ public final class PortPrograms implements AutoCloseable {
 
     /** Whether a program of that name is attached to a link. */
     boolean has(Link link, String name) {
-        Optional<BpfProgram> program = find(link, name);
-        program.ifPresent(BpfProgram::close);
-        return program.isPresent();
+        return ProgramAttacher.describeAndClose(find(link, name)).isPresent();
     }
 
     /** The program of that name at a link, whichever process attached it; the caller closes it. */

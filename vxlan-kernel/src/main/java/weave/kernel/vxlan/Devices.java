@@ -158,8 +158,7 @@ final class Devices implements AutoCloseable {
     private static Optional<List<Integer>> mapsOf(
             ProgramAttacher attacher, Link device, String filterName) {
         Optional<BpfProgram> program = attacher.findFilter(device, slot(INBOUND, filterName));
-        program.ifPresent(BpfProgram::close);
-        return program.map(found -> found.description().mapIds());
+        return ProgramAttacher.describeAndClose(program).map(found -> found.mapIds());
     }
 
     /** Looks up the plain device, which gets the packets that are steered. */

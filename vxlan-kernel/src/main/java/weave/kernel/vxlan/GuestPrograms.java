@@ -99,9 +99,7 @@ final class GuestPrograms {
 
     /** Whether any process has attached the program. */
     boolean isAttached(Link link, int handle) {
-        Optional<BpfProgram> program = attacher.find(link, slot(handle));
-        program.ifPresent(BpfProgram::close);
-        return program.isPresent();
+        return ProgramAttacher.describeAndClose(attacher.find(link, slot(handle))).isPresent();
     }
 
     /** Whether this process has attached it, and the keeper has not had to give it up. */
