@@ -61,6 +61,6 @@ final class BigPackets {
         out.asm.load32(R2, R6, SkBuff.LEN_OFFSET)
                 .jumpIf(R2, LESS_OR_EQUAL, Ethernet.HEADER_LENGTH + IP_LENGTH_MAX, done)
                 .mov(R1, 0);
-        out.count(out.maps.bigTraffic(), R6, R1, DatapathMaps.SENT_FRAMES, done);
+        out.count(out.maps.bigTraffic(), R1, DatapathMaps.SENT_FRAMES, done);
     }
 }

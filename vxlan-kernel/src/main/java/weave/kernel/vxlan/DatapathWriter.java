@@ -8,6 +8,7 @@ import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
+import static weave.linux.bpf.Register.R6;
 import static weave.linux.bpf.Register.R9;
 
 import weave.core.frame.TrafficClass;
@@ -21,7 +22,7 @@ import weave.linux.bpf.StackAllocator;
 
 /**
  * The assembler and the stack of one BPF program, and the sequences that use its shared variables.
- * Every other variable is allocated by the class that uses it.
+ * Every other variable is allocated by the class that uses it. R6 holds the context.
  */
 final class DatapathWriter {
     final BpfAssembler asm = new BpfAssembler();
@@ -72,14 +73,9 @@ final class DatapathWriter {
      * Sends the packet to the neighbour whose entry is in {@code neighbour}, by the VXLAN device,
      * and ends the program. Jumps to {@code refused} if the kernel refuses the tunnel key.
      */
-    void send(
-            Register context,
-            Register neighbour,
-            Register tunnelId,
-            int keyLength,
-            String refused) {
-        OuterClass.readInner(this, context);
-        setTunnel(context, neighbour, tunnelId, keyLength, refused);
+    void send(Register neighbour, Register tunnelId, int keyLength, String refused) {
+        OuterClass.readInner(this, R6);
+        setTunnel(neighbour, tunnelId, keyLength, refused);
         asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_DEVICE)
                 .mov(R2, 0)
                 .call(BPF_FUNC_redirect)
@@ -90,12 +86,7 @@ final class DatapathWriter {
      * After {@link OuterClass#readInner}: prepares the packet for the neighbour's VXLAN device, as
      * {@link #send} does.
      */
-    void setTunnel(
-            Register context,
-            Register neighbour,
-            Register tunnelId,
-            int keyLength,
-            String refused) {
+    void setTunnel(Register neighbour, Register tunnelId, int keyLength, String refused) {
         for (int offset = 0; offset < keyLength; offset += Integer.BYTES) {
             asm.store(tunnelKey.slice(offset, Integer.BYTES), 0);
         }
@@ -105,15 +96,14 @@ final class DatapathWriter {
         asm.and(R2, TrafficClass.DSCP_MASK)
                 .store(tunnelKey.slice(BpfTunnelKey.TUNNEL_TOS_OFFSET, 1), R2);
         TunnelAddresses.write(this, neighbour, keyLength, refused);
-        asm.mov(R1, context)
+        asm.mov(R1, R6)
                 .address(R2, tunnelKey)
                 .mov(R3, keyLength)
                 .call(BPF_FUNC_skb_set_tunnel_key)
                 .jumpIf(R0, NOT_EQUAL, 0, refused);
-        Snippets.clearTag(asm, context);
+        Snippets.clearTag(asm, R6);
         // The mark that the packet came in with is not for the way out.
-        asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_MARK)
-                .store32(context, SkBuff.MARK_OFFSET, R1);
+        asm.load32(R1, neighbour, DatapathMaps.NEIGHBOUR_MARK).store32(R6, SkBuff.MARK_OFFSET, R1);
     }
 
     /**
@@ -128,18 +118,17 @@ final class DatapathWriter {
     }
 
     /** Counts the packet for the peer whose short id is in {@code peer}. Changes R0 to R5. */
-    void count(Register context, Register peer, int framesOffset, String uncounted) {
-        count(maps.traffic(), context, peer, framesOffset, uncounted);
+    void count(Register peer, int framesOffset, String uncounted) {
+        count(maps.traffic(), peer, framesOffset, uncounted);
     }
 
     /** The same in any array with that layout. */
-    void count(
-            BpfMap traffic, Register context, Register index, int framesOffset, String uncounted) {
+    void count(BpfMap traffic, Register index, int framesOffset, String uncounted) {
         element(traffic, index, uncounted);
         asm.load64(R1, R0, framesOffset)
                 .add(R1, 1)
                 .store64(R0, framesOffset, R1)
-                .load32(R2, context, SkBuff.LEN_OFFSET)
+                .load32(R2, R6, SkBuff.LEN_OFFSET)
                 .load64(R1, R0, framesOffset + Long.BYTES)
                 .add(R1, R2)
                 .store64(R0, framesOffset + Long.BYTES, R1)

@@ -28,7 +28,7 @@ final class DeliveryProgram {
         out.findMac(R7, "unknown");
         Snippets.macKind(asm, R7, "kind");
         asm.load32(R9, R0, DatapathMaps.MAC_TARGET);
-        out.count(R6, R8, DatapathMaps.RECEIVED_FRAMES, "counted");
+        out.count(R8, DatapathMaps.RECEIVED_FRAMES, "counted");
         CountCode.received(out, R8);
         PortDelivery.fromVxlan(out, daemon, guard);
         ProbeCode.receive(out.label("unknown"), daemon, keyLength, "drop");

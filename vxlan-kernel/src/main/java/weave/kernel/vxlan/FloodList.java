@@ -50,7 +50,7 @@ final class FloodList {
         out.element(out.maps.neighbours(), R9, "flooded");
         asm.mov(R9, R0).load(R2, tunnelId);
 
-        out.setTunnel(R6, R9, R2, keyLength, "flooded");
+        out.setTunnel(R9, R2, keyLength, "flooded");
         // Unless the neighbour carries, the device is 0, for which the kernel makes no copy.
         Snippets.loadIsSet(asm, R3, R9, DatapathMaps.NEIGHBOUR_CARRIES);
         asm.mov(R1, R6)

@@ -173,7 +173,7 @@ final class InboundProgram {
     }
 
     private void deliver() {
-        out.count(R6, R8, DatapathMaps.RECEIVED_FRAMES, "counted");
+        out.count(R8, DatapathMaps.RECEIVED_FRAMES, "counted");
         PortDelivery.fromVxlan(out, daemon, guard);
     }
 
@@ -191,7 +191,7 @@ final class InboundProgram {
         Snippets.sourceMac(asm, R9, R9);
         asm.jumpIf(R9, EQUAL, 0, "drop").jumpIf(R9, ANY_BIT_OF, Snippets.MULTICAST, "drop");
         MacMoves.learnUnlessLocal(out);
-        out.count(R6, R8, DatapathMaps.RECEIVED_FRAMES, "learned and counted");
+        out.count(R8, DatapathMaps.RECEIVED_FRAMES, "learned and counted");
         daemon.whileAlive(asm, R6, LifeSign.INTO_BRIDGE);
         MacMoves.replaceLocal(out);
         PortDelivery.intoStandIn(out);
@@ -209,10 +209,10 @@ final class InboundProgram {
                 .jumpIf(R1, NOT_EQUAL, DatapathMaps.CARRYING, "upcall")
                 .load(R1, savedRemoteIp);
         TunnelAddresses.jumpIfFrom(out, R9, "upcall");
-        out.count(R6, R8, DatapathMaps.RECEIVED_FRAMES, "relayed from");
-        out.count(R6, R7, DatapathMaps.SENT_FRAMES, "relayed");
+        out.count(R8, DatapathMaps.RECEIVED_FRAMES, "relayed from");
+        out.count(R7, DatapathMaps.SENT_FRAMES, "relayed");
         asm.load(R8, savedTunnelId);
-        out.send(R6, R9, R8, keyLength, "upcall");
+        out.send(R9, R8, keyLength, "upcall");
     }
 
     private void upcall() {

@@ -206,7 +206,7 @@ final class OutboundProgram {
     }
 
     private static DatapathWriter count(DatapathWriter out) {
-        out.count(R6, R8, DatapathMaps.SENT_FRAMES, "counted");
+        out.count(R8, DatapathMaps.SENT_FRAMES, "counted");
         CountCode.sent(out, R8);
         BigPackets.count(out);
         return out;
@@ -216,7 +216,7 @@ final class OutboundProgram {
     private static BpfAssembler send(DatapathWriter out, int keyLength) {
         Snippets.tunnelIdTo(out.asm, out.maps, R8, R8);
         DirectSending.assemble(out, R6, R9, R8, R7);
-        out.send(R6, R9, R8, keyLength, "pass");
+        out.send(R9, R8, keyLength, "pass");
         return out.asm.label("pass");
     }
 

@@ -149,6 +149,6 @@ final class ProbeCode {
         out.asm.mov(R9, R0).jump("respond").label("by route");
         out.findNextHop(R8, "drop");
         Snippets.tunnelIdTo(out.asm.label("respond"), out.maps, R8, R8);
-        out.send(R6, R9, R8, keyLength, "drop");
+        out.send(R9, R8, keyLength, "drop");
     }
 }

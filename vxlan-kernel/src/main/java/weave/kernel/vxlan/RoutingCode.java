@@ -100,6 +100,6 @@ final class RoutingCode {
     /** Counts the packet in {@link RoutingMaps#traffic}. Changes R0 to R5. */
     static void count(DatapathWriter out, RoutingMaps maps, int framesOffset) {
         out.asm.mov(R1, 0);
-        out.count(maps.traffic(), R6, R1, framesOffset, "routed and counted");
+        out.count(maps.traffic(), R1, framesOffset, "routed and counted");
     }
 }
