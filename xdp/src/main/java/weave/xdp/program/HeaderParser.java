@@ -21,6 +21,7 @@ import weave.core.frame.Ipv6;
 import weave.core.frame.Udp;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Register;
+import weave.linux.bpf.StackAllocator;
 import weave.linux.bpf.XdpMd;
 
 /**
@@ -31,19 +32,24 @@ import weave.linux.bpf.XdpMd;
  * the sum of the addresses.
  */
 final class HeaderParser {
+    private static final StackAllocator STACK = new StackAllocator();
+
     /** Place on the stack of an address's key, see {@link OwnAddresses}. */
-    static final int KEY = -24;
+    static final int KEY = STACK.allocate(OwnAddresses.KEY_LENGTH).offset();
+
+    /** Place on the stack of a counter's index, for the code that follows the parser. */
+    static final int COUNTER = STACK.allocate(Integer.BYTES).offset();
 
     /**
      * Place on the stack of the end of the IP datagram, counted from the beginning of the packet.
      */
-    static final int END = -32;
+    static final int END = STACK.allocate(Integer.BYTES).offset();
 
     /**
      * Place on the stack of the sum of both IP addresses, in words of four bytes and in the byte
      * order of the packet.
      */
-    static final int SUM = -40;
+    static final int SUM = STACK.allocate(Long.BYTES).offset();
 
     private static final int MAC_GROUP = 1;
     private static final int TYPE_LENGTH = 2;

@@ -89,7 +89,6 @@ public final class RedirectToSocket extends XdpProgram implements AutoCloseable 
     /** The name under which the kernel lists the program. */
     public static final String NAME = "weave_xdp";
 
-    private static final int COUNTER = -28;
     private static final int ANY = -1;
 
     /** The shortest receive buffer that a driver makes of a chunk. */
@@ -268,9 +267,9 @@ public final class RedirectToSocket extends XdpProgram implements AutoCloseable 
                 .label("count")
                 .loadMap(R1, outcomes.map())
                 .label("increment")
-                .store32(R10, COUNTER, R9)
+                .store32(R10, HeaderParser.COUNTER, R9)
                 .mov(R2, R10)
-                .add(R2, COUNTER)
+                .add(R2, HeaderParser.COUNTER)
                 .call(BPF_FUNC_map_lookup_elem)
                 .jumpIf(R0, EQUAL, 0, "counted")
                 .load64(R1, R0, 0)
