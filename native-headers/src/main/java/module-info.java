@@ -14,6 +14,9 @@ module weave.nativeheaders {
     exports weave.linux.process to
             weave.bench,
             weave.tools;
+    exports weave.linux.route to
+            weave.vxlankernel,
+            weave.tools;
     exports weave.linux.sodium to
             weave.gossip;
     exports weave.linux.socket;

@@ -42,6 +42,8 @@
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter_ipv4/ip_tables.h>
 #include <linux/rtnetlink.h>
+#include <linux/nexthop.h>
+#include <linux/fib_rules.h>
 #include <linux/pkt_sched.h>
 #include <linux/pkt_cls.h>
 #include <linux/if_addr.h>
@@ -88,6 +90,11 @@
 #define BPF_LINK_TYPE_TCX 11
 #define BPF_F_BEFORE (1U << 3)
 #define BPF_F_AFTER (1U << 4)
+#endif
+
+/* Of Linux 6.12. */
+#if LINUX_VERSION_CODE < KERNEL_VERSION(6, 12, 0)
+#define FRA_DSCP 25
 #endif
 
 /* Of Linux 6.6, 6.8 and 6.14. */
@@ -1117,6 +1124,11 @@ static void print_linux_rtnetlink(void)
     FIELD(rtmsg, rtm_scope);
     FIELD(rtmsg, rtm_type);
     FIELD(rtmsg, rtm_flags);
+    STRUCT(rtnexthop);
+    FIELD(rtnexthop, rtnh_len);
+    FIELD(rtnexthop, rtnh_flags);
+    FIELD(rtnexthop, rtnh_hops);
+    FIELD(rtnexthop, rtnh_ifindex);
     STRUCT(tcmsg);
     FIELD(tcmsg, tcm_family);
     FIELD(tcmsg, tcm_ifindex);
@@ -1175,6 +1187,63 @@ static void print_linux_rtnetlink(void)
     CONSTANT(RT_SCOPE_UNIVERSE);
     CONSTANT(RT_SCOPE_LINK);
     CONSTANT(RTN_UNICAST);
+    CONSTANT(RTM_GETRULE);
+    CONSTANT(RTM_GETNEXTHOP);
+    CONSTANT(RTM_F_LOOKUP_TABLE);
+    CONSTANT(RTM_F_FIB_MATCH);
+    CONSTANT(RTA_IIF);
+    CONSTANT(RTA_PRIORITY);
+    CONSTANT(RTA_MULTIPATH);
+    CONSTANT(RTA_MARK);
+    CONSTANT(RTA_UID);
+    CONSTANT(RTA_IP_PROTO);
+    CONSTANT(RTA_SPORT);
+    CONSTANT(RTA_DPORT);
+    CONSTANT(RTA_NH_ID);
+    CONSTANT(RTNH_F_DEAD);
+    CONSTANT(RTPROT_KERNEL);
+    CONSTANT(RT_TABLE_LOCAL);
+}
+
+static void print_linux_nexthop(void)
+{
+    STRUCT(nhmsg);
+    FIELD(nhmsg, nh_family);
+    FIELD(nhmsg, nh_scope);
+    FIELD(nhmsg, nh_protocol);
+    FIELD(nhmsg, resvd);
+    FIELD(nhmsg, nh_flags);
+    STRUCT(nexthop_grp);
+    FIELD(nexthop_grp, id);
+    FIELD(nexthop_grp, weight);
+    CONSTANT(NHA_ID);
+    CONSTANT(NHA_GROUP);
+    CONSTANT(NHA_OIF);
+    CONSTANT(NHA_GATEWAY);
+    CONSTANT(NHA_ENCAP);
+}
+
+static void print_linux_fib_rules(void)
+{
+    CONSTANT(FRA_DST);
+    CONSTANT(FRA_SRC);
+    CONSTANT(FRA_IIFNAME);
+    CONSTANT(FRA_GOTO);
+    CONSTANT(FRA_PRIORITY);
+    CONSTANT(FRA_FWMARK);
+    CONSTANT(FRA_SUPPRESS_PREFIXLEN);
+    CONSTANT(FRA_TABLE);
+    CONSTANT(FRA_FWMASK);
+    CONSTANT(FRA_OIFNAME);
+    CONSTANT(FRA_L3MDEV);
+    CONSTANT(FRA_UID_RANGE);
+    CONSTANT(FRA_IP_PROTO);
+    CONSTANT(FRA_SPORT_RANGE);
+    CONSTANT(FRA_DPORT_RANGE);
+    CONSTANT(FRA_DSCP);
+    CONSTANT(FIB_RULE_INVERT);
+    CONSTANT(FR_ACT_TO_TBL);
+    CONSTANT(FR_ACT_GOTO);
 }
 
 static void print_linux_pkt_sched(void)
@@ -1416,6 +1485,7 @@ static void print_linux_if_link(void)
     CONSTANT(IFLA_BR_NF_CALL_IP6TABLES);
     CONSTANT(IFLA_BR_NF_CALL_ARPTABLES);
     CONSTANT(IFLA_VXLAN_ID);
+    CONSTANT(IFLA_VXLAN_LINK);
     CONSTANT(IFLA_VXLAN_LEARNING);
     CONSTANT(IFLA_VXLAN_PORT);
     CONSTANT(IFLA_VXLAN_UDP_CSUM);
@@ -1618,6 +1688,10 @@ int main(int argc, char **argv)
     print_linux_netfilter_ipv4_ip_tables();
     header(argv[1], "linux/rtnetlink.h");
     print_linux_rtnetlink();
+    header(argv[1], "linux/nexthop.h");
+    print_linux_nexthop();
+    header(argv[1], "linux/fib_rules.h");
+    print_linux_fib_rules();
     header(argv[1], "linux/pkt_sched.h");
     print_linux_pkt_sched();
     header(argv[1], "linux/pkt_cls.h");

@@ -19,6 +19,8 @@ module weave.vxlankernel {
     exports weave.kernel.endpoint to
             weave.tools,
             weave.bench;
+    exports weave.kernel.route to
+            weave.tools;
     exports weave.kernel.tc;
     exports weave.kernel.uplink to
             weave.tools,

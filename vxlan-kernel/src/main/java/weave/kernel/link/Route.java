@@ -1,23 +1,7 @@
 package weave.kernel.link;
 
-import static weave.linux.netlink.RtnetlinkConstants.RTAX_MTU;
-import static weave.linux.netlink.RtnetlinkConstants.RTA_DST;
-import static weave.linux.netlink.RtnetlinkConstants.RTA_ENCAP;
-import static weave.linux.netlink.RtnetlinkConstants.RTA_GATEWAY;
-import static weave.linux.netlink.RtnetlinkConstants.RTA_METRICS;
-import static weave.linux.netlink.RtnetlinkConstants.RTA_OIF;
-import static weave.linux.netlink.RtnetlinkConstants.RTA_PREFSRC;
-import static weave.linux.netlink.RtnetlinkConstants.RTA_TABLE;
-import static weave.linux.netlink.RtnetlinkConstants.RTA_VIA;
-import static weave.linux.netlink.RtnetlinkConstants.RTN_UNICAST;
-import static weave.linux.socket.SocketConstants.AF_INET;
-
 import java.net.InetAddress;
-import java.net.UnknownHostException;
-import weave.kernel.netlink.AttributeReader;
-import weave.kernel.netlink.MalformedMessageException;
-import weave.kernel.netlink.NetlinkMessage;
-import weave.linux.netlink.Rtmsg;
+import weave.kernel.route.FibEntry;
 
 /**
  * A route.
@@ -42,38 +26,16 @@ public record Route(
         InetAddress source,
         int mtu,
         boolean isPlain) {
-    static Route of(NetlinkMessage message) {
-        long body = message.body(Rtmsg.SIZE);
-        boolean isIpv4 = Rtmsg.rtm_family(message.memory(), body) == AF_INET;
-        byte[] destination = new byte[isIpv4 ? 4 : 16];
-        byte[] gateway = null;
-        byte[] source = null;
-        int linkIndex = 0;
-        int mtu = 0;
-        boolean isPlain = Rtmsg.rtm_type(message.memory(), body) == RTN_UNICAST;
-        int table = Rtmsg.rtm_table(message.memory(), body);
-        AttributeReader attributes = message.attributes(Rtmsg.SIZE);
-        while (attributes.next()) {
-            switch (attributes.type()) {
-                case RTA_DST -> destination = attributes.asBytes();
-                case RTA_GATEWAY -> gateway = attributes.asBytes();
-                case RTA_OIF -> linkIndex = attributes.asInt();
-                case RTA_PREFSRC -> source = attributes.asBytes();
-                case RTA_METRICS -> mtu = mtu(attributes.nested());
-                case RTA_VIA, RTA_ENCAP -> isPlain = false;
-                case RTA_TABLE -> table = attributes.asInt();
-                default -> {}
-            }
-        }
+    static Route of(FibEntry entry) {
         return new Route(
-                address(destination),
-                Rtmsg.rtm_dst_len(message.memory(), body),
-                linkIndex,
-                gateway == null ? null : address(gateway),
-                table,
-                source == null ? null : address(source),
-                mtu,
-                isPlain);
+                entry.destination(),
+                entry.prefixLength(),
+                entry.hop().link(),
+                entry.hop().gateway().orElse(null),
+                entry.table(),
+                entry.source().orElse(null),
+                entry.mtu(),
+                entry.isPlainBy(entry.hop()));
     }
 
     /** The next host on the way to a destination for which this route is taken. */
@@ -86,22 +48,5 @@ public record Route(
      */
     public int mtuBy(Link link) {
         return mtu == 0 ? link.mtu() : Math.min(mtu, link.mtu());
-    }
-
-    private static int mtu(AttributeReader metrics) {
-        while (metrics.next()) {
-            if (metrics.type() == RTAX_MTU) {
-                return metrics.asInt();
-            }
-        }
-        return 0;
-    }
-
-    private static InetAddress address(byte[] bytes) {
-        try {
-            return InetAddress.getByAddress(bytes);
-        } catch (UnknownHostException wrongLength) {
-            throw new MalformedMessageException("an address of " + bytes.length + " bytes");
-        }
     }
 }

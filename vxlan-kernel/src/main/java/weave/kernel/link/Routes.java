@@ -6,10 +6,8 @@ import static weave.linux.netlink.NetlinkConstants.NLM_F_EXCL;
 import static weave.linux.netlink.RtnetlinkConstants.RTA_DST;
 import static weave.linux.netlink.RtnetlinkConstants.RTA_GATEWAY;
 import static weave.linux.netlink.RtnetlinkConstants.RTA_OIF;
-import static weave.linux.netlink.RtnetlinkConstants.RTA_SRC;
 import static weave.linux.netlink.RtnetlinkConstants.RTA_TABLE;
 import static weave.linux.netlink.RtnetlinkConstants.RTM_DELROUTE;
-import static weave.linux.netlink.RtnetlinkConstants.RTM_GETROUTE;
 import static weave.linux.netlink.RtnetlinkConstants.RTM_NEWROUTE;
 import static weave.linux.netlink.RtnetlinkConstants.RTN_UNICAST;
 import static weave.linux.netlink.RtnetlinkConstants.RTPROT_BOOT;
@@ -26,6 +24,8 @@ import java.util.List;
 import java.util.Optional;
 import weave.kernel.netlink.NetlinkSocket;
 import weave.kernel.netlink.RequestWriter;
+import weave.kernel.route.Fib;
+import weave.kernel.route.RouteLookup;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.linux.netlink.Rtmsg;
@@ -36,6 +36,7 @@ import weave.linux.netlink.Rtmsg;
  */
 public final class Routes implements AutoCloseable {
     private final NetlinkSocket socket = new NetlinkSocket(NETLINK_ROUTE);
+    private final Fib fib = new Fib(socket);
 
     /** The IPv4 routes of the main table. */
     public List<Route> all() {
@@ -48,13 +49,9 @@ public final class Routes implements AutoCloseable {
     }
 
     private List<Route> all(int family) {
-        RequestWriter request = new RequestWriter(RTM_GETROUTE, 0);
-        Rtmsg.rtm_family(request.memory(), request.body(Rtmsg.SIZE), family);
-        return socket.dump("list routes", request).stream()
-                // A kernel without the family responds with the routes of all others.
-                .filter(route -> Rtmsg.rtm_family(route.memory(), route.body(Rtmsg.SIZE)) == family)
-                .map(Route::of)
+        return fib.routes(family)
                 .filter(route -> route.table() == RT_TABLE_MAIN)
+                .map(Route::of)
                 .toList();
     }
 
@@ -79,28 +76,7 @@ public final class Routes implements AutoCloseable {
      * @param source of the destination's family; empty if the kernel may choose it
      */
     public Optional<Route> to(InetAddress destination, Optional<? extends InetAddress> source) {
-        RequestWriter request = new RequestWriter(RTM_GETROUTE, 0);
-        long body = request.body(Rtmsg.SIZE);
-        int bits = destination.getAddress().length * Byte.SIZE;
-        Rtmsg.rtm_family(request.memory(), body, family(destination));
-        Rtmsg.rtm_dst_len(request.memory(), body, bits);
-        request.putBytes(RTA_DST, destination.getAddress());
-        source.ifPresent(address -> {
-            Rtmsg.rtm_src_len(request.memory(), body, bits);
-            request.putBytes(RTA_SRC, address.getAddress());
-        });
-        String operation = "look up the route to " + destination.getHostAddress();
-        try {
-            return socket.request(operation, request).stream()
-                    .filter(answer -> answer.type() == RTM_NEWROUTE)
-                    .map(Route::of)
-                    .findFirst();
-        } catch (LinuxException refused) {
-            if (refused.errno() == Errno.ENETUNREACH || refused.errno() == Errno.EHOSTUNREACH) {
-                return Optional.empty();
-            }
-            throw refused;
-        }
+        return fib.lookUp(new RouteLookup(destination, source)).map(Route::of);
     }
 
     /**
@@ -183,17 +159,13 @@ public final class Routes implements AutoCloseable {
             int prefixLength,
             int scope) {
         long body = request.body(Rtmsg.SIZE);
-        Rtmsg.rtm_family(request.memory(), body, family(destination));
+        Rtmsg.rtm_family(request.memory(), body, Fib.family(destination));
         Rtmsg.rtm_dst_len(request.memory(), body, prefixLength);
         Rtmsg.rtm_table(request.memory(), body, RT_TABLE_MAIN);
         Rtmsg.rtm_protocol(request.memory(), body, RTPROT_BOOT);
         Rtmsg.rtm_scope(request.memory(), body, scope);
         Rtmsg.rtm_type(request.memory(), body, RTN_UNICAST);
         return request.putBytes(RTA_DST, destination.getAddress()).putInt(RTA_OIF, link.index());
-    }
-
-    private static int family(InetAddress address) {
-        return address instanceof Inet4Address ? AF_INET : AF_INET6;
     }
 
     private boolean add(String route, RequestWriter request) {

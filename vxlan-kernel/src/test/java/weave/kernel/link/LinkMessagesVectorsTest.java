@@ -21,6 +21,7 @@ import weave.kernel.netlink.Golden;
 import weave.kernel.netlink.MalformedMessageException;
 import weave.kernel.netlink.NetlinkMessage;
 import weave.kernel.netlink.RequestWriter;
+import weave.kernel.route.FibEntry;
 import weave.linux.netlink.Ifinfomsg;
 import weave.linux.netlink.Ndmsg;
 import weave.testkit.Seed;
@@ -155,7 +156,7 @@ class LinkMessagesVectorsTest {
             case 0 -> Link.of(message);
             case 1 -> FdbEntry.of(message);
             case 2 -> Neighbour.of(message);
-            case 3 -> Route.of(message);
+            case 3 -> Route.of(FibEntry.of(message));
             default -> LinkAddress.of(message);
         };
     }

@@ -1,20 +1,16 @@
 package weave.tools.host.routing;
 
-import static weave.linux.netlink.RtnetlinkConstants.RTA_DST;
-import static weave.linux.netlink.RtnetlinkConstants.RTA_GATEWAY;
-import static weave.linux.netlink.RtnetlinkConstants.RTA_OIF;
-import static weave.linux.netlink.RtnetlinkConstants.RTA_TABLE;
 import static weave.linux.netlink.RtnetlinkConstants.RT_TABLE_DEFAULT;
 import static weave.linux.netlink.RtnetlinkConstants.RT_TABLE_MAIN;
+import static weave.linux.route.RouteConstants.RTPROT_KERNEL;
+import static weave.linux.route.RouteConstants.RT_TABLE_LOCAL;
 import static weave.linux.socket.SocketConstants.AF_INET;
 
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.StringJoiner;
 import weave.gossip.ipam.Cidr;
-import weave.kernel.netlink.AttributeReader;
-import weave.kernel.netlink.NetlinkMessage;
-import weave.linux.netlink.Rtmsg;
+import weave.kernel.route.FibEntry;
 import weave.tools.host.monitor.HostSnapshot;
 import weave.tools.support.ShellWord;
 
@@ -34,57 +30,27 @@ record FibRoute(
         int table,
         long metric,
         boolean isConnected) {
-    static final int TABLE_LOCAL = 255;
-
-    private static final int RTA_PRIORITY = 6;
-    private static final int RTA_NH_ID = 30;
-    private static final int RTPROT_KERNEL = 2;
-
-    static FibRoute of(NetlinkMessage message) {
-        long body = message.body(Rtmsg.SIZE);
-        int family = Rtmsg.rtm_family(message.memory(), body);
-        InetAddress destination = anyAddress(family);
-        Optional<InetAddress> gateway = Optional.empty();
-        int link = 0;
-        int nextHopId = 0;
-        int table = Rtmsg.rtm_table(message.memory(), body);
-        long metric = 0;
-        AttributeReader attributes = message.attributes(Rtmsg.SIZE);
-        while (attributes.next()) {
-            switch (attributes.type()) {
-                case RTA_DST -> destination = attributes.asAddress();
-                case RTA_GATEWAY -> gateway = Optional.of(attributes.asAddress());
-                case RTA_OIF -> link = attributes.asInt();
-                case RTA_NH_ID -> nextHopId = attributes.asInt();
-                case RTA_TABLE -> table = attributes.asInt();
-                case RTA_PRIORITY -> metric = Integer.toUnsignedLong(attributes.asInt());
-                default -> {}
-            }
-        }
+    static FibRoute of(FibEntry entry) {
         return new FibRoute(
-                RouteType.of(Rtmsg.rtm_type(message.memory(), body)),
-                prefix(family, destination, Rtmsg.rtm_dst_len(message.memory(), body)),
-                gateway,
-                link,
-                nextHopId,
-                table,
-                metric,
-                Rtmsg.rtm_protocol(message.memory(), body) == RTPROT_KERNEL);
-    }
-
-    static InetAddress anyAddress(int family) {
-        return InetAddress.ofLiteral(family == AF_INET ? "0.0.0.0" : "::");
+                RouteType.of(entry.type()),
+                prefix(entry.family(), entry.destination(), entry.prefixLength()),
+                entry.hop().gateway(),
+                entry.hop().link(),
+                entry.nextHopId(),
+                entry.table(),
+                entry.metric(),
+                entry.protocol() == RTPROT_KERNEL);
     }
 
     /** Java takes an IPv4-mapped prefix for IPv4. It becomes one that no container is in either. */
     static Cidr prefix(int family, InetAddress address, int length) {
         boolean isMapped = family != AF_INET && Cidr.ofOne(address).isIpv4();
-        return isMapped ? Cidr.ofOne(anyAddress(family)) : new Cidr(address, length);
+        return isMapped ? Cidr.ofOne(FibEntry.anyAddress(family)) : new Cidr(address, length);
     }
 
     static String tableName(int table) {
         return switch (table) {
-            case TABLE_LOCAL -> "local";
+            case RT_TABLE_LOCAL -> "local";
             case RT_TABLE_MAIN -> "main";
             case RT_TABLE_DEFAULT -> "default";
             default -> Integer.toUnsignedString(table);

@@ -1,6 +1,7 @@
 package weave.tools.host.routing;
 
 import static weave.linux.netlink.RtnetlinkConstants.RT_TABLE_MAIN;
+import static weave.linux.route.RouteConstants.RT_TABLE_LOCAL;
 
 import java.util.Comparator;
 import java.util.List;
@@ -60,8 +61,7 @@ record RouteDecision(
 
     /** Whether the tables that every lookup should begin with have decided. */
     boolean isByStandardTable() {
-        return route.filter(
-                        one -> one.table() == RT_TABLE_MAIN || one.table() == FibRoute.TABLE_LOCAL)
+        return route.filter(one -> one.table() == RT_TABLE_MAIN || one.table() == RT_TABLE_LOCAL)
                 .isPresent();
     }
 

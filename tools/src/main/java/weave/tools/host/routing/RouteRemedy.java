@@ -1,6 +1,7 @@
 package weave.tools.host.routing;
 
 import static weave.linux.netlink.RtnetlinkConstants.RT_TABLE_MAIN;
+import static weave.linux.route.RouteConstants.RT_TABLE_LOCAL;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -72,7 +73,7 @@ record RouteRemedy(KernelRouting kernel, HostSnapshot host, Link bridge, Cidr su
         return kernel.routes().stream()
                 .filter(route -> !route.isProperFor(bridge.index()))
                 .filter(route ->
-                        route.table() == FibRoute.TABLE_LOCAL
+                        route.table() == RT_TABLE_LOCAL
                                 || (route.table() == RT_TABLE_MAIN && precedes(route, own)))
                 .toList();
     }

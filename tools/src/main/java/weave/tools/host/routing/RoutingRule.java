@@ -2,6 +2,25 @@ package weave.tools.host.routing;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
+import static weave.linux.route.FibRuleConstants.FIB_RULE_INVERT;
+import static weave.linux.route.FibRuleConstants.FRA_DPORT_RANGE;
+import static weave.linux.route.FibRuleConstants.FRA_DSCP;
+import static weave.linux.route.FibRuleConstants.FRA_DST;
+import static weave.linux.route.FibRuleConstants.FRA_FWMARK;
+import static weave.linux.route.FibRuleConstants.FRA_FWMASK;
+import static weave.linux.route.FibRuleConstants.FRA_GOTO;
+import static weave.linux.route.FibRuleConstants.FRA_IIFNAME;
+import static weave.linux.route.FibRuleConstants.FRA_IP_PROTO;
+import static weave.linux.route.FibRuleConstants.FRA_L3MDEV;
+import static weave.linux.route.FibRuleConstants.FRA_OIFNAME;
+import static weave.linux.route.FibRuleConstants.FRA_PRIORITY;
+import static weave.linux.route.FibRuleConstants.FRA_SPORT_RANGE;
+import static weave.linux.route.FibRuleConstants.FRA_SRC;
+import static weave.linux.route.FibRuleConstants.FRA_SUPPRESS_PREFIXLEN;
+import static weave.linux.route.FibRuleConstants.FRA_TABLE;
+import static weave.linux.route.FibRuleConstants.FRA_UID_RANGE;
+import static weave.linux.route.FibRuleConstants.FR_ACT_GOTO;
+import static weave.linux.route.FibRuleConstants.FR_ACT_TO_TBL;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +31,7 @@ import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Link;
 import weave.kernel.netlink.AttributeReader;
 import weave.kernel.netlink.NetlinkMessage;
+import weave.kernel.route.FibEntry;
 import weave.linux.netlink.Rtmsg;
 import weave.tools.support.ShellWord;
 
@@ -20,26 +40,6 @@ import weave.tools.support.ShellWord;
  * selectors are evaluated here, but only to name the cause of the kernel's result.
  */
 final class RoutingRule {
-    private static final int FRA_DST = 1;
-    private static final int FRA_SRC = 2;
-    private static final int FRA_IIFNAME = 3;
-    private static final int FRA_GOTO = 4;
-    private static final int FRA_PRIORITY = 6;
-    private static final int FRA_FWMARK = 10;
-    private static final int FRA_SUPPRESS_PREFIXLEN = 14;
-    private static final int FRA_TABLE = 15;
-    private static final int FRA_FWMASK = 16;
-    private static final int FRA_OIFNAME = 17;
-    private static final int FRA_L3MDEV = 19;
-    private static final int FRA_UID_RANGE = 20;
-    private static final int FRA_IP_PROTO = 22;
-    private static final int FRA_SPORT_RANGE = 23;
-    private static final int FRA_DPORT_RANGE = 24;
-    private static final int FRA_DSCP = 25;
-    private static final int FIB_RULE_INVERT = 2;
-    private static final int FR_ACT_TO_TBL = 1;
-    private static final int FR_ACT_GOTO = 2;
-
     private final List<Selector> selectors = new ArrayList<>();
     private final boolean isInverted;
     private final int action;
@@ -62,7 +62,7 @@ final class RoutingRule {
         int toLength = Rtmsg.rtm_dst_len(message.memory(), body);
         isInverted = (Rtmsg.rtm_flags(message.memory(), body) & FIB_RULE_INVERT) != 0;
         action = Rtmsg.rtm_type(message.memory(), body);
-        from = new Cidr(FibRoute.anyAddress(family), 0);
+        from = new Cidr(FibEntry.anyAddress(family), 0);
         to = from;
         AttributeReader attributes = message.attributes(Rtmsg.SIZE);
         while (attributes.next()) {
