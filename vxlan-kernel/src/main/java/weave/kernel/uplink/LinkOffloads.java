@@ -98,7 +98,7 @@ public final class LinkOffloads implements AutoCloseable {
                         .putInt(IFLA_GRO_IPV4_MAX_SIZE, limits.groIpv4()));
     }
 
-    private static RequestWriter about(int type, Link link) {
+    static RequestWriter about(int type, Link link) {
         RequestWriter request = new RequestWriter(type, 0);
         Ifinfomsg.ifi_index(request.memory(), request.body(Ifinfomsg.SIZE), link.index());
         return request;

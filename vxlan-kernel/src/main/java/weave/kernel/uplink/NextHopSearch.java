@@ -18,8 +18,6 @@ import weave.kernel.link.LinkAddress;
 import weave.kernel.link.Links;
 import weave.kernel.link.Neighbour;
 import weave.kernel.link.Neighbours;
-import weave.kernel.link.Route;
-import weave.kernel.link.Routes;
 import weave.linux.LinuxException;
 
 /**
@@ -32,7 +30,7 @@ public final class NextHopSearch implements AutoCloseable {
     private final int linkIndex;
     private final InetAddress onlySource;
     private final Links links = new Links();
-    private final Routes routes = new Routes();
+    private final UplinkResolver resolver = new UplinkResolver();
     private final Neighbours neighbours = new Neighbours();
     private final Addresses addresses = new Addresses();
 
@@ -63,8 +61,8 @@ public final class NextHopSearch implements AutoCloseable {
         }
         List<NextHop> hops = new ArrayList<>();
         for (InetAddress destination : destinations) {
-            routeTo(destination)
-                    .flatMap(route -> hop(link, route, destination, macs))
+            pathTo(destination, link)
+                    .flatMap(path -> hop(path, destination, macs))
                     .ifPresent(hops::add);
         }
         return hops;
@@ -84,7 +82,8 @@ public final class NextHopSearch implements AutoCloseable {
         }
         Set<InetAddress> nextHops = new LinkedHashSet<>();
         for (InetAddress destination : destinations) {
-            routeTo(destination).map(route -> route.nextHop(destination)).ifPresent(nextHops::add);
+            pathTo(destination, link.get())
+                    .ifPresent(path -> nextHops.add(path.nextHop(destination)));
         }
         LinuxException refused = null;
         for (InetAddress next : nextHops) {
@@ -113,10 +112,10 @@ public final class NextHopSearch implements AutoCloseable {
                 .filter(link -> link.isUp() && link.hasCarrier() && link.mac() != 0);
     }
 
-    private Optional<Route> routeTo(InetAddress destination) {
+    private Optional<UplinkPath> pathTo(InetAddress destination, Link link) {
         try {
-            return routes.to(destination)
-                    .filter(route -> route.isPlain() && route.linkIndex() == linkIndex);
+            return resolver.path(destination, Optional.empty(), DeviceGraph.of(List.of(link)))
+                    .filter(UplinkPath::isPlain);
         } catch (LinuxException forbidden) {
             // A route forbids this destination. The kernel tells that to whoever sends by the
             // kernel.
@@ -125,9 +124,9 @@ public final class NextHopSearch implements AutoCloseable {
     }
 
     private Optional<NextHop> hop(
-            Link link, Route route, InetAddress destination, Map<InetAddress, Long> macs) {
-        Long mac = macs.get(route.nextHop(destination));
-        InetAddress source = route.source();
+            UplinkPath path, InetAddress destination, Map<InetAddress, Long> macs) {
+        Long mac = macs.get(path.nextHop(destination));
+        InetAddress source = path.source().orElse(null);
         if (mac == null || source == null) {
             return Optional.empty();
         }
@@ -138,16 +137,16 @@ public final class NextHopSearch implements AutoCloseable {
                 new NextHop(
                         UdpAddress.of(destination, 0),
                         UdpAddress.of(source, 0),
-                        link.mac(),
+                        path.link().mac(),
                         mac,
-                        route.mtuBy(link),
-                        link.mtu()));
+                        path.mtu(),
+                        path.link().mtu()));
     }
 
     @Override
     public void close() {
         links.close();
-        routes.close();
+        resolver.close();
         neighbours.close();
         addresses.close();
     }
