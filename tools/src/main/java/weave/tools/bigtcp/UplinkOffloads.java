@@ -2,41 +2,22 @@ package weave.tools.bigtcp;
 
 import static weave.kernel.uplink.OffloadLimits.LEGACY;
 
-import java.util.ArrayList;
 import java.util.List;
 import weave.kernel.link.Link;
+import weave.kernel.uplink.DeviceGraph;
 import weave.kernel.uplink.LinkOffloads;
 import weave.kernel.vxlan.NeighbourPath;
 import weave.tools.host.monitor.HostSnapshot;
 
 /** An uplink, or a link below one, with its limits. */
 record UplinkOffloads(Link link, LinkOffloads.State state) {
-    /**
-     * Reads a link and those below it: the parent of a VLAN or macvlan, and the members of a bond
-     * or bridge. Each of them cuts a packet above its own limit.
-     *
-     * @return lowest first; empty if the link is gone
-     */
+    /** Reads a link and those below it, lowest first; empty if the link is gone. */
     static List<UplinkOffloads> stack(HostSnapshot host, LinkOffloads kernel, int index) {
-        List<Link> links = new ArrayList<>(host.link(index).stream().toList());
-        for (int i = 0; i < links.size(); i++) {
-            Link upper = links.get(i);
-            links.addAll(
-                    host.links().stream()
-                            .filter(lower -> isBelow(lower, upper) && !links.contains(lower))
-                            .toList());
-        }
-        List<UplinkOffloads> devices = new ArrayList<>();
-        for (Link link : links.reversed()) {
-            kernel.read(link).ifPresent(state -> devices.add(new UplinkOffloads(link, state)));
-        }
-        return devices;
-    }
-
-    private static boolean isBelow(Link lower, Link upper) {
-        boolean hasParent = upper.peerNamespaceId() < 0 && !upper.kind().equals("veth");
-        return lower.masterIndex() == upper.index()
-                || (hasParent && lower.index() == upper.peerIndex());
+        DeviceGraph devices = DeviceGraph.of(host.links());
+        return host.link(index).stream()
+                .flatMap(top -> devices.limits(top, kernel).entrySet().stream())
+                .map(device -> new UplinkOffloads(device.getKey(), device.getValue()))
+                .toList();
     }
 
     String name() {

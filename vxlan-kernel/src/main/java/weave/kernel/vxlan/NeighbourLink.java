@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.Optional;
 import weave.core.fastdp.DirectStatus;
 import weave.kernel.link.Link;
-import weave.kernel.link.Route;
 import weave.kernel.netfilter.BridgeNetfilter;
+import weave.kernel.uplink.UplinkPath;
 
 /**
  * The link on which this host can route directly to a neighbour.
@@ -25,8 +25,9 @@ record NeighbourLink(int index, long mac, int remoteIp, Optional<DirectStatus> o
     }
 
     /** The link of the kernel's route to the neighbour, if that allows direct routing. */
-    static NeighbourLink of(Route route, Link link, int remoteIp) {
-        if (route.gateway() != null) {
+    static NeighbourLink of(UplinkPath path, int remoteIp) {
+        Link link = path.link();
+        if (path.gateway().isPresent()) {
             return none("the peer is on another subnet");
         }
         if (isFilteredBridge(link)) {

@@ -13,8 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import weave.core.udp.UdpAddress;
 import weave.kernel.link.Link;
-import weave.kernel.link.Route;
-import weave.kernel.link.Routes;
+import weave.kernel.uplink.DeviceGraph;
+import weave.kernel.uplink.UplinkPath;
+import weave.kernel.uplink.UplinkResolver;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 
@@ -33,7 +34,7 @@ final class Uplinks implements AutoCloseable {
     private final SettingsEntry settings;
     private final PeerEntries peers;
     private final Refusals refusals;
-    private final Routes routes = new Routes();
+    private final UplinkResolver resolver = new UplinkResolver();
 
     /** A neighbour as the router has told it to us. */
     private record Target(InetAddress ip, InetAddress localIp, int udpPort, boolean encrypted) {}
@@ -171,16 +172,17 @@ final class Uplinks implements AutoCloseable {
             // encapsulates.
             lead(peer, DirectWay.NONE, "");
             onLink.put(peer, NeighbourLink.none("the connection uses IPv6"));
-            refusals.attempt(LOOK_UP, () -> findRoute(peer, target));
+            refusals.attempt(LOOK_UP, () -> findPath(peer, target));
         } else {
             refusals.attempt(LOOK_UP, () -> serve(peer, target));
         }
     }
 
-    private Optional<Route> findRoute(long peer, Target target) {
-        Optional<Route> route = routes.to(target.ip, source(target));
-        route.ifPresent(found -> routedLinks.put(peer, found.linkIndex()));
-        return route;
+    private Optional<UplinkPath> findPath(long peer, Target target) {
+        Optional<UplinkPath> path =
+                resolver.path(target.ip, source(target), DeviceGraph.of(devices.links()));
+        path.ifPresent(found -> routedLinks.put(peer, found.link().index()));
+        return path;
     }
 
     /** The index of the link that leads to an unencrypted neighbour; 0 if there is none. */
@@ -189,26 +191,24 @@ final class Uplinks implements AutoCloseable {
     }
 
     private void serve(long peer, Target target) {
-        Optional<Route> route = findRoute(peer, target);
-        Optional<Link> link =
-                route.flatMap(found -> devices.links().byIndex(found.linkIndex()))
-                        .filter(Uplinks::isEthernet);
-        if (link.isPresent() && mayLead(target) && leads(route.get(), target)) {
-            lead(peer, way(target, route.get(), link.get()), link.get().name());
+        Optional<UplinkPath> path =
+                findPath(peer, target).filter(found -> isEthernet(found.link()));
+        if (path.isPresent() && mayLead(target) && leads(path.get(), target)) {
+            lead(peer, way(target, path.get()), path.get().link().name());
         } else {
             lead(peer, DirectWay.NONE, "");
         }
-        link.ifPresent(this::steer);
+        path.map(UplinkPath::link).ifPresent(this::steer);
         onLink.put(
                 peer,
-                link.filter(_ -> leads(route.get(), target))
-                        .map(found -> qualify(target, route.get(), found))
+                path.filter(found -> leads(found, target))
+                        .map(found -> qualify(target, found))
                         .orElse(NeighbourLink.NO_ROUTE));
     }
 
     /** Direct routing skips the IP stack as {@link DirectSending} does, and has no outer header. */
-    private NeighbourLink qualify(Target target, Route route, Link link) {
-        NeighbourLink candidate = NeighbourLink.of(route, link, number(target.ip));
+    private NeighbourLink qualify(Target target, UplinkPath path) {
+        NeighbourLink candidate = NeighbourLink.of(path, number(target.ip));
         if (!candidate.isUsable()) {
             return candidate;
         }
@@ -219,9 +219,9 @@ final class Uplinks implements AutoCloseable {
         if (!config.dscp().inheritsInClear()) {
             return NeighbourLink.none("--dscp=" + config.dscp() + " needs an outer header");
         }
-        return served.containsKey(link.index())
+        return served.containsKey(path.link().index())
                 ? candidate
-                : NeighbourLink.none("cannot attach a BPF program to " + link.name());
+                : NeighbourLink.none("cannot attach a BPF program to " + path.link().name());
     }
 
     /** The link for direct routing to a neighbour. May be called on any thread. */
@@ -255,18 +255,18 @@ final class Uplinks implements AutoCloseable {
      * Tells whether a route only leads to a link, and packets are not changed on the way. The
      * kernel names no source address when it was asked for the route of one.
      */
-    private static boolean leads(Route route, Target target) {
-        return route.isPlain() && (route.source() != null || source(target).isPresent());
+    private static boolean leads(UplinkPath path, Target target) {
+        return path.isPlain() && (path.source().isPresent() || source(target).isPresent());
     }
 
-    private static DirectWay way(Target target, Route route, Link link) {
-        InetAddress nextHop = route.nextHop(target.ip);
+    private static DirectWay way(Target target, UplinkPath path) {
+        InetAddress nextHop = path.nextHop(target.ip);
         return DirectWay.by(
-                link.index(),
+                path.link().index(),
                 // The route's may describe another path. Heartbeats verify this one.
-                link.mtu(),
+                path.link().mtu(),
                 target.udpPort,
-                number(source(target).orElse(route.source())),
+                number(source(target).or(path::source).orElseThrow()),
                 number(nextHop));
     }
 
@@ -309,6 +309,6 @@ final class Uplinks implements AutoCloseable {
     @Override
     public void close() {
         targets.keySet().forEach(peer -> lead(peer, DirectWay.NONE, ""));
-        routes.close();
+        resolver.close();
     }
 }

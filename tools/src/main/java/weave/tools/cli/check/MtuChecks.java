@@ -9,7 +9,9 @@ import weave.core.fastdp.FastMtu;
 import weave.gossip.mesh.UnderlayRoutes;
 import weave.kernel.link.Link;
 import weave.kernel.link.LinkAddress;
-import weave.kernel.link.Routes;
+import weave.kernel.uplink.DeviceGraph;
+import weave.kernel.uplink.UplinkPath;
+import weave.kernel.uplink.UplinkResolver;
 import weave.linux.LinuxException;
 import weave.tools.host.monitor.HostSnapshot;
 import weave.tools.host.monitor.HostState;
@@ -43,17 +45,19 @@ record MtuChecks(List<InetAddress> neighbours, boolean isEncrypted, boolean need
     }
 
     private List<Uplink> toNeighbours(HostSnapshot host) {
-        try (Routes routes = new Routes()) {
+        DeviceGraph devices = DeviceGraph.of(host.links());
+        try (UplinkResolver resolver = new UplinkResolver()) {
             return neighbours.stream()
-                    .flatMap(address -> uplink(host, routes, address).stream())
+                    .flatMap(address -> uplink(resolver, devices, address).stream())
                     .distinct()
                     .toList();
         }
     }
 
-    private static Optional<Uplink> uplink(HostSnapshot host, Routes routes, InetAddress address) {
-        return routes.to(address)
-                .flatMap(route -> host.link(route.linkIndex()))
+    private static Optional<Uplink> uplink(
+            UplinkResolver resolver, DeviceGraph devices, InetAddress address) {
+        return resolver.path(address, Optional.empty(), devices)
+                .map(UplinkPath::link)
                 .map(link -> new Uplink(link.name(), link.mtu(), address instanceof Inet6Address));
     }
 

@@ -12,6 +12,7 @@ import weave.core.frame.Ethernet;
 import weave.kernel.link.Link;
 import weave.kernel.link.LinkDetails;
 import weave.kernel.link.Links;
+import weave.kernel.uplink.DeviceGraph;
 import weave.xdp.program.VlanTag;
 
 /**
@@ -32,13 +33,12 @@ record DeviceStack(List<VlanTag> vlan, int bond, List<UplinkNic> nics, String ob
             Set.of(BOND_MODE_ROUNDROBIN, BOND_MODE_ACTIVEBACKUP, BOND_MODE_XOR, BOND_MODE_8023AD);
 
     static DeviceStack below(Links links, LinkDetails top) {
+        DeviceGraph devices = DeviceGraph.of(links);
         LinkDetails lower = top;
         List<VlanTag> vlan = List.of();
         if (top.vlanId() != 0) {
             Optional<LinkDetails> parent =
-                    top.link().peerNamespaceId() < 0
-                            ? links.details(top.link().peerIndex())
-                            : Optional.empty();
+                    devices.parent(top.link()).flatMap(link -> links.details(link.index()));
             if (parent.isEmpty()) {
                 return unserved(
                         top,
@@ -62,7 +62,12 @@ record DeviceStack(List<VlanTag> vlan, int bond, List<UplinkNic> nics, String ob
                             + link.name()
                             + " is not in mode active-backup, 802.3ad, balance-xor or balance-rr");
         }
-        List<LinkDetails> leaves = isBond ? links.members(link) : List.of(lower);
+        List<LinkDetails> leaves =
+                isBond
+                        ? devices.members(link).stream()
+                                .flatMap(member -> links.details(member.index()).stream())
+                                .toList()
+                        : List.of(lower);
         if (leaves.isEmpty()) {
             return unserved(top, "bond " + link.name() + " has no members");
         }

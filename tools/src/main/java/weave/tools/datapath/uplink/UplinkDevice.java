@@ -7,13 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import weave.kernel.link.Link;
 import weave.kernel.link.LinkDetails;
 import weave.kernel.link.Links;
-import weave.kernel.link.Route;
-import weave.kernel.link.Routes;
-import weave.tools.host.monitor.HostState;
+import weave.kernel.uplink.DeviceGraph;
+import weave.kernel.uplink.UplinkResolver;
 import weave.tools.support.HostException;
 import weave.xdp.port.XdpNic;
 
@@ -80,23 +78,22 @@ public final class UplinkDevice {
     /** Those that may lead to other hosts: not the loopback, nor what is the overlay's. */
     private static String others(Links links, String bridge) {
         int bridgeIndex = links.byName(bridge).map(Link::index).orElse(-1);
-        return HostState.KERNEL.snapshot().links().stream()
+        return links.all().stream()
                 .filter(link -> link.mac() != 0 && !VIRTUAL.contains(link.kind()))
                 .filter(link -> link.index() != bridgeIndex && link.masterIndex() != bridgeIndex)
                 .map(Link::name)
                 .collect(Collectors.joining(", "));
     }
 
-    /** IPv4's default route takes precedence over IPv6's. */
+    /** IPv4's default route takes precedence over IPv6's. One with several next hops names none. */
     private static Link ofDefaultRoute(Links links) {
-        try (Routes routes = new Routes()) {
-            return Stream.concat(routes.all().stream(), routes.allOfIpv6().stream())
-                    .filter(route -> route.prefixLength() == 0)
-                    .map(Route::linkIndex)
-                    .flatMap(index -> links.byIndex(index).stream())
-                    // The kernel lists an unreachable IPv6 route on the loopback interface.
-                    .filter(link -> link.index() != LOOPBACK_INDEX)
+        try (UplinkResolver resolver = new UplinkResolver()) {
+            return resolver.defaultRoutes(DeviceGraph.of(links)).stream()
+                    .filter(paths ->
+                            paths.stream().anyMatch(path -> path.link().index() != LOOPBACK_INDEX))
                     .findFirst()
+                    .filter(paths -> paths.size() == 1)
+                    .map(paths -> paths.getFirst().link())
                     .orElseThrow(() ->
                             new HostException(
                                     "--datapath=xdp: there is no default route to select the uplink"
