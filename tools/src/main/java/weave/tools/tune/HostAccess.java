@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -12,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import weave.kernel.link.Link;
+import weave.kernel.uplink.UplinkPath;
 import weave.kernel.uplink.XdpFeatures;
 import weave.linux.process.ProgramResult;
 import weave.linux.process.ProgramResult.Ending;
@@ -25,7 +29,8 @@ import weave.tools.support.TerminalText;
  * @param root the directory that holds {@code sys}, {@code proc}, {@code etc} and {@code run}
  * @param zeroCopy whether the interface with an index has AF_XDP zero copy, if that is known
  */
-public record HostAccess(Path root, Programs programs, IntFunction<Optional<Boolean>> zeroCopy) {
+public record HostAccess(
+        Path root, Programs programs, Uplinks uplinks, IntFunction<Optional<Boolean>> zeroCopy) {
     /** Runs programs to their end. */
     public interface Programs {
         /**
@@ -36,6 +41,18 @@ public record HostAccess(Path root, Programs programs, IntFunction<Optional<Bool
         String run(List<String> command) throws IOException;
     }
 
+    /** The host's routes and the devices below them. */
+    public interface Uplinks {
+        /** All paths to a peer, the kernel's choice first. */
+        List<UplinkPath> paths(InetAddress peer);
+
+        /** The next hops of all default routes. */
+        List<UplinkPath> defaultPaths();
+
+        /** The highest NICs at or below an interface. */
+        List<Link> nics(String device, Predicate<Link> isNic);
+    }
+
     /** An ordinary user's PATH lacks these on Debian. */
     private static final List<String> SYSTEM_FOLDERS = List.of("/usr/sbin", "/sbin");
 
@@ -43,7 +60,8 @@ public record HostAccess(Path root, Programs programs, IntFunction<Optional<Bool
     private static final int OUTPUT_LENGTH_MAX = 16 << 20;
 
     public static HostAccess local() {
-        return new HostAccess(Path.of("/"), HostAccess::execute, XdpFeatures::hasZeroCopy);
+        return new HostAccess(
+                Path.of("/"), HostAccess::execute, new KernelUplinks(), XdpFeatures::hasZeroCopy);
     }
 
     private static String execute(List<String> command) throws IOException {

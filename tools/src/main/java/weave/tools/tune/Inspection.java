@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import weave.kernel.link.Link;
 import weave.tools.support.HostException;
 
 /**
@@ -89,16 +89,9 @@ public record Inspection(
 
     /** The hardware below a VLAN, bond or bridge; the interface itself if there is none. */
     private static List<String> nicsBelow(HostAccess host, String name) {
-        List<String> below = hardwareBelow(host, name).toList();
-        return below.isEmpty() ? List.of(name) : below;
-    }
-
-    private static Stream<String> hardwareBelow(HostAccess host, String name) {
-        if (host.exists(Nic.folder(name) + "device")) {
-            return Stream.of(name);
-        }
-        return host.list(Nic.folder(name), "lower_.+").stream()
-                .flatMap(lower -> hardwareBelow(host, lower.substring("lower_".length())));
+        List<Link> below =
+                host.uplinks().nics(name, link -> host.exists(Nic.folder(link.name()) + "device"));
+        return below.isEmpty() ? List.of(name) : below.stream().map(Link::name).toList();
     }
 
     private static Optional<String> obstacle(Advice advice, Managers managers, DaemonFacts daemon) {

@@ -2,20 +2,26 @@ package weave.tools.tune;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import weave.kernel.link.Link;
+import weave.kernel.uplink.DeviceGraph;
+import weave.kernel.uplink.UplinkPath;
 
 /**
  * The sysfs and procfs of a server with two NUMA nodes, each with 16 cores of two hardware threads.
  * Its NIC {@code eth0} is on node 1, whose CPUs are 16-31 and 48-63.
  */
-final class ConstructedHost {
+final class ConstructedHost implements HostAccess.Uplinks {
     static final String DEVICE = "/sys/class/net/eth0/device/";
     static final String CPU = "/sys/devices/system/cpu/";
     static final int FIRST_IRQ = 100;
@@ -25,8 +31,13 @@ final class ConstructedHost {
 
     final HostAccess access;
 
+    /** The first is {@code eth0}. */
+    final List<Link> links = new ArrayList<>(List.of(link(2, "eth0", "", 0, 0)));
+
+    private UplinkPath path;
+
     ConstructedHost(Path root, int queues) {
-        access = new HostAccess(root, this::run, _ -> Optional.of(true));
+        access = new HostAccess(root, this::run, this, _ -> Optional.of(true));
         write(CPU + "online", "0-63");
         for (int cpu = 0; cpu < 64; cpu++) {
             write(
@@ -55,8 +66,35 @@ final class ConstructedHost {
                                         .formatted(FIRST_IRQ + queue, queue))
                         .collect(Collectors.joining("\n")));
         outputs.put("ethtool --version", "ethtool version 6.1");
-        outputs.put("ip -j route get 192.0.2.2", "[{\"dst\":\"192.0.2.2\",\"dev\":\"eth0\"}]");
+        route(links.getFirst(), 0);
         channels(queues, queues);
+    }
+
+    static Link link(int index, String name, String kind, int master, int parent) {
+        return new Link(index, name, kind, 1, 1500, master, parent, -1, true, true, false, 0, "");
+    }
+
+    /** Routes every peer by a link; an MTU of 0 is the link's. */
+    void route(Link link, int mtu) {
+        path = new UplinkPath(link, Optional.empty(), Optional.empty(), mtu, /* isPlain= */ true);
+    }
+
+    @Override
+    public List<UplinkPath> paths(InetAddress peer) {
+        return List.of(path);
+    }
+
+    @Override
+    public List<UplinkPath> defaultPaths() {
+        return List.of();
+    }
+
+    @Override
+    public List<Link> nics(String device, Predicate<Link> isNic) {
+        return links.stream()
+                .filter(link -> link.name().equals(device))
+                .flatMap(top -> DeviceGraph.of(links).nics(top, isNic).stream())
+                .toList();
     }
 
     void channels(int current, int max) {

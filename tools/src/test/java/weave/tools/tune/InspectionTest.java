@@ -138,8 +138,7 @@ class InspectionTest {
         ConstructedHost host = new ConstructedHost(root, 4);
         assertEquals(List.of("--mtu=1450"), advice(host.inspect(KERNEL), Topic.MTU));
 
-        host.outputs.put(
-                "ip -j route get 192.0.2.2", "[{\"dev\":\"eth0\",\"metrics\":[{\"mtu\":1400}]}]");
+        host.route(host.links.getFirst(), 1400);
 
         assertEquals(List.of("--mtu=1350"), advice(host.inspect(KERNEL), Topic.MTU));
         assertEquals(List.of("--mtu=1298"), advice(host.inspect(SLEEVE), Topic.MTU));
@@ -164,10 +163,10 @@ class InspectionTest {
     @Test
     void shouldInspectTheMembersWhenTheRouteUsesAVlanOnABond() {
         ConstructedHost host = new ConstructedHost(root, 4);
-        host.outputs.put("ip -j route get 192.0.2.2", "[{\"dev\":\"bond0.7\"}]");
-        host.write("/sys/class/net/bond0.7/mtu", "1500");
-        host.write("/sys/class/net/bond0.7/lower_bond0", "");
-        host.write("/sys/class/net/bond0/lower_eth0", "");
+        host.links.set(0, ConstructedHost.link(2, "eth0", "", 3, 0));
+        host.links.add(ConstructedHost.link(3, "bond0", "bond", 0, 0));
+        host.links.add(ConstructedHost.link(4, "bond0.7", "vlan", 0, 3));
+        host.route(host.links.getLast(), 0);
 
         assertEquals("eth0", host.inspect(KERNEL).nics().getFirst().name());
     }
