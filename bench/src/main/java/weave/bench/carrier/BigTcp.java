@@ -1,5 +1,7 @@
 package weave.bench.carrier;
 
+import static weave.kernel.uplink.OffloadLimits.RAISED;
+
 import java.util.List;
 import weave.bench.lab.BenchException;
 import weave.bench.lab.Lab;
@@ -14,9 +16,6 @@ import weave.kernel.uplink.OffloadLimits;
 /** A carrier with BIG TCP. weaved raises the limits itself; for a reference, this class does. */
 public final class BigTcp implements Carrier {
     public static final String FLAG = "--big-tcp=on";
-
-    /** What that flag raises the limits to. */
-    private static final int SIZE = 196_608;
 
     private final String name;
     private final Carrier carrier;
@@ -47,7 +46,7 @@ public final class BigTcp implements Carrier {
                         LinkOffloads offloads = new LinkOffloads()) {
                     return links.byName("trial")
                             .flatMap(offloads::read)
-                            .filter(state -> state.sizeMax() >= SIZE)
+                            .filter(state -> state.sizeMax() >= RAISED)
                             .isPresent();
                 }
             });
@@ -95,8 +94,8 @@ public final class BigTcp implements Carrier {
                     LinkOffloads offloads = new LinkOffloads()) {
                 for (Link link : links.all()) {
                     offloads.read(link)
-                            .filter(state -> state.sizeMax() >= SIZE)
-                            .ifPresent(_ -> offloads.set(link, OffloadLimits.of(SIZE)));
+                            .filter(state -> state.sizeMax() >= RAISED)
+                            .ifPresent(_ -> offloads.set(link, OffloadLimits.of(RAISED)));
                 }
             }
             return null;

@@ -9,15 +9,16 @@ import weave.bench.hosts.agent.DaemonState;
 import weave.bench.hosts.agent.HostDescription;
 import weave.bench.hosts.agent.TuningFlags;
 import weave.core.fastdp.FastMtu;
+import weave.core.sleeve.LaneNames;
+import weave.core.tuning.ThreadingMode;
+import weave.core.tuning.Tuning;
+import weave.kernel.uplink.OffloadLimits;
 
 /**
  * The changes of flags that may help on a pair of hosts. None affects encryption, policy or flows.
  */
 final class Candidates {
-    private static final long BUFFERS = 8 << 20;
-    private static final int LEGACY_GSO = 65_536;
-    private static final int MANY_CPUS = 4;
-    private static final int QUEUES_MAX = 8;
+    private static final long BUFFERS = Tuning.SOCKET_BUFFER_LENGTH_DEFAULT;
 
     private final PairFacts hosts;
     private final Goal goal;
@@ -77,20 +78,20 @@ final class Candidates {
 
     private void packetSizes() {
         int mtu = Integer.parseInt(current.value("--mtu", Integer.toString(FastMtu.DEFAULT)));
-        int largest =
-                Math.clamp(hosts.largestMtu(current.isUserSpace(), isEncrypted()), 68, 65_521);
+        int fitting = hosts.largestMtu(current.isUserSpace(), isEncrypted());
+        int largest = Math.clamp(fitting, FastMtu.MIN, FastMtu.MAX);
         add(mtu > largest || largest > mtu * 1.02, "mtu", "--mtu=" + largest);
         add(
                 !current.isUserSpace()
                         && !isEncrypted()
-                        && allNics(nic -> nic.path("tsoMax").asInt() > LEGACY_GSO)
-                        && !allNics(nic -> nic.path("gsoMax").asInt() > LEGACY_GSO),
+                        && allNics(nic -> nic.path("tsoMax").asInt() > OffloadLimits.LEGACY)
+                        && !allNics(nic -> nic.path("gsoMax").asInt() > OffloadLimits.LEGACY),
                 "big-tcp",
                 "--big-tcp=on");
     }
 
     private void userSpace() {
-        boolean hasManyCpus = hosts.cpus() >= MANY_CPUS;
+        boolean hasManyCpus = hosts.cpus() >= ThreadingMode.CORES_MIN;
         if (goal == Goal.LATENCY) {
             add(hasManyCpus, "shared", "--threads=shared");
             add(hasManyCpus, "spin", "--idle=spin");
@@ -98,7 +99,8 @@ final class Candidates {
             return;
         }
         add(current.value("--offloads", "on").equals("off"), "offloads", "--offloads=on");
-        add(!current.value("--lanes", "16").equals("16"), "lanes", "--lanes=16");
+        String lanes = Integer.toString(LaneNames.LANES_MAX);
+        add(!current.value("--lanes", lanes).equals(lanes), "lanes", "--lanes=" + lanes);
         long buffers = Long.parseLong(current.value("--socket-buffers", Long.toString(BUFFERS)));
         add(
                 buffers <= BUFFERS,
@@ -107,12 +109,8 @@ final class Candidates {
         add(true, "batch", "--batch=256");
         add(hasManyCpus, "dedicated", "--threads=dedicated");
         add(hasManyCpus, "huge-pages", "--huge-pages");
-        int queues = Math.clamp(hosts.cpus() / 2, 1, QUEUES_MAX);
-        add(queues > defaultQueues(hosts.cpus()), "queues", "--queues=" + queues);
-    }
-
-    private static int defaultQueues(int cpus) {
-        return Math.clamp(cpus / MANY_CPUS, 1, QUEUES_MAX);
+        int queues = Math.clamp(hosts.cpus() / 2, 1, Tuning.QUEUES_MAX);
+        add(queues > Tuning.queuesSuited(hosts.cpus()), "queues", "--queues=" + queues);
     }
 
     /** The flags of the client's installed daemon, as far as its status shows them. */
@@ -134,12 +132,13 @@ final class Candidates {
         addUnlessDefault(flags, "--busy-poll", daemon.number("BusyPoll", 0), 0L);
         addUnlessDefault(
                 flags, "--socket-buffers", daemon.number("SocketBuffers", BUFFERS), BUFFERS);
-        addUnlessDefault(flags, "--queues", (int) daemon.number("Queues", 1), defaultQueues(cpus));
+        addUnlessDefault(
+                flags, "--queues", (int) daemon.number("Queues", 1), Tuning.queuesSuited(cpus));
         addUnlessDefault(
                 flags,
                 "--threads",
                 daemon.setting("Threads"),
-                cpus >= MANY_CPUS ? "adaptive" : "shared");
+                cpus >= ThreadingMode.CORES_MIN ? "adaptive" : "shared");
         if (daemon.setting("Batch").matches("([0-9]+) captured, \\1 received")) {
             flags.add("--batch=" + daemon.number("Batch", 0));
         }

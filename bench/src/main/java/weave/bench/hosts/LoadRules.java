@@ -9,6 +9,7 @@ import weave.bench.hosts.PathResult.Evidence;
 import weave.bench.hosts.agent.HostCounters.Counter;
 import weave.bench.hosts.agent.HostDescription;
 import weave.bench.traffic.TcpProbe;
+import weave.core.tuning.Tuning;
 
 /** Finds bottlenecks in the throughput and the counters of one probe. */
 final class LoadRules {
@@ -25,7 +26,7 @@ final class LoadRules {
 
     private static final double RETRANSMIT_RATIO = 0.005;
     private static final long SMALL_BUFFER = 512 << 10;
-    private static final long DAEMON_BUFFERS = 8 << 20;
+    private static final long DAEMON_BUFFERS = Tuning.SOCKET_BUFFER_LENGTH_DEFAULT;
     private static final double FLOW_FACTOR = 2;
 
     private record End(String role, HostDescription host, Usage usage) {}

@@ -21,6 +21,12 @@ public final class FastMtu {
      */
     public static final int DEFAULT = 1376;
 
+    /** What IPv4 asks of every link, RFC 791. */
+    public static final int MIN = 68;
+
+    /** A TAP's largest: 65535 less an Ethernet header. */
+    public static final int MAX = 65_521;
+
     /** Linux disables IPv6 on an interface with a smaller MTU. */
     public static final int IPV6_MIN = 1280;
 

@@ -12,7 +12,7 @@ public enum ThreadingMode {
     ADAPTIVE;
 
     /** The number of cores with which two busy threads take none away from the containers. */
-    private static final int CORES_MIN = 4;
+    public static final int CORES_MIN = 4;
 
     /** The mode that suits this machine: two threads only where cores are not few. */
     public static ThreadingMode suited() {

@@ -60,7 +60,7 @@ public record Tuning(
     public static final int RECEIVE_BATCH_DEFAULT = 64;
 
     /** Bytes of a socket's queue, so that a burst of super-frames fits. */
-    private static final int SOCKET_BUFFER_LENGTH_DEFAULT = 8 * 1024 * 1024;
+    public static final int SOCKET_BUFFER_LENGTH_DEFAULT = 8 * 1024 * 1024;
 
     public Tuning {
         assert captureBatch >= 1 && captureBatch <= BATCH_MAX : captureBatch;
@@ -69,9 +69,8 @@ public record Tuning(
         cpus = List.copyOf(cpus);
     }
 
-    /** The number of queues that suits this machine: one below 8 cores. */
-    private static int queuesSuited() {
-        int cores = Runtime.getRuntime().availableProcessors();
+    /** The number of queues that suits a machine: one below 8 cores. */
+    public static int queuesSuited(int cores) {
         return Math.clamp(cores / CORES_PER_QUEUE, 1, QUEUES_MAX);
     }
 
@@ -130,7 +129,7 @@ public record Tuning(
     public static final class Builder {
         private int captureBatch = CAPTURE_BATCH_DEFAULT;
         private int receiveBatch = RECEIVE_BATCH_DEFAULT;
-        private int queues = queuesSuited();
+        private int queues = queuesSuited(Runtime.getRuntime().availableProcessors());
         private int lanes = LaneNames.LANES_MAX;
         private IdleMode idle = IdleMode.BLOCK;
         private ThreadingMode threads = ThreadingMode.suited();

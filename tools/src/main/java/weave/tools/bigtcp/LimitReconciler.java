@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import weave.gossip.store.StateStore;
 import weave.kernel.link.Link;
 import weave.kernel.uplink.LinkOffloads;
+import weave.kernel.uplink.OffloadLimits;
 import weave.kernel.vxlan.BigTcpSupport;
 import weave.kernel.vxlan.NeighbourPath;
 import weave.kernel.vxlan.NeighbourPath.Kind;
@@ -24,9 +25,6 @@ import weave.tools.host.monitor.HostSnapshot;
  * paths. It changes nothing on a host whose uplinks have the default limits. Used by one thread.
  */
 final class LimitReconciler implements AutoCloseable {
-    /** What {@code --big-tcp=on} raises an uplink to; larger packets gain no more. */
-    static final int RAISED_SIZE = 196_608;
-
     /** A new connection starts on sleeve, which must not lower every container's limit. */
     private static final Duration CONNECTION_GRACE = Duration.ofSeconds(3);
 
@@ -159,7 +157,7 @@ final class LimitReconciler implements AutoCloseable {
         int size =
                 devices.stream()
                         .mapToInt(device -> device.state().sizeMax())
-                        .reduce(RAISED_SIZE, Math::min);
+                        .reduce(OffloadLimits.RAISED, Math::min);
         boolean hasChanged = false;
         for (UplinkOffloads device : devices) {
             hasChanged |= raised.raise(kernel, device, size);

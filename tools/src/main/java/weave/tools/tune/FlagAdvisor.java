@@ -1,19 +1,19 @@
 package weave.tools.tune;
 
+import static weave.core.tuning.Tuning.SOCKET_BUFFER_LENGTH_DEFAULT;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import weave.core.fastdp.FastMtu;
 import weave.core.sleeve.SleeveLayout;
+import weave.core.tuning.Tuning;
+import weave.kernel.uplink.OffloadLimits;
 import weave.tools.support.ShellWord;
 
 /** Derives advice on MTUs and weaved's flags, which only the operator changes. */
 final class FlagAdvisor {
     private static final int JUMBO_MTU = 9000;
-    private static final int LEGACY_GSO = 65_536;
-    private static final long SOCKET_BUFFERS = 8 << 20;
-    private static final int CPUS_PER_QUEUE = 4;
-    private static final int QUEUES_MAX = 8;
 
     /** A smaller gain is not worth reattaching all containers. */
     private static final double MTU_GAIN_MIN = 1.04;
@@ -123,8 +123,8 @@ final class FlagAdvisor {
         if (machine.hasKernel(6, 3)
                 && !daemon.userSpace()
                 && !daemon.encrypted()
-                && nics.stream().allMatch(nic -> nic.tsoMax() > LEGACY_GSO)
-                && nics.stream().anyMatch(nic -> nic.gsoMax() <= LEGACY_GSO)) {
+                && nics.stream().allMatch(nic -> nic.tsoMax() > OffloadLimits.LEGACY)
+                && nics.stream().anyMatch(nic -> nic.gsoMax() <= OffloadLimits.LEGACY)) {
             advice.add(
                     Advice.flags(
                             Topic.FLAGS,
@@ -146,14 +146,14 @@ final class FlagAdvisor {
                             "it then handles every packet separately",
                             "--offloads=on"));
         }
-        long buffers = daemon.number("SocketBuffers", SOCKET_BUFFERS);
-        if (buffers < SOCKET_BUFFERS) {
+        long buffers = daemon.number("SocketBuffers", SOCKET_BUFFER_LENGTH_DEFAULT);
+        if (buffers < SOCKET_BUFFER_LENGTH_DEFAULT) {
             advice.add(
                     Advice.flags(
                             Topic.BUFFERS,
                             "weaved's socket buffers hold " + buffers + " bytes",
                             "TCP bursts overflow them, and are retransmitted",
-                            "--socket-buffers=" + SOCKET_BUFFERS));
+                            "--socket-buffers=" + SOCKET_BUFFER_LENGTH_DEFAULT));
         }
         if (!daemon.datapath().equals("xdp")
                 && nics.stream().allMatch(nic -> nic.zeroCopy().equals(Nic.YES))) {
@@ -171,7 +171,7 @@ final class FlagAdvisor {
     private void threads() {
         Nic nic = nics.getFirst();
         List<Integer> cores = CpuPlan.of(machine, nic, daemon).dataplane();
-        int queues = Math.min(QUEUES_MAX, machine.cpus().size() / CPUS_PER_QUEUE);
+        int queues = Tuning.queuesSuited(machine.cpus().size());
         if (!cores.isEmpty() && daemon.setting("CPUs").contains("any")) {
             advice.add(
                     Advice.flags(

@@ -8,6 +8,9 @@ public record OffloadLimits(int gsoIpv4, int gsoIpv6, int groIpv4, int groIpv6) 
     /** The default, and the most without BIG TCP. */
     public static final int LEGACY = 65_536;
 
+    /** What {@code --big-tcp=on} raises an uplink to; larger packets gain no more. */
+    public static final int RAISED = 196_608;
+
     /** The same limit in both directions and families. */
     public static OffloadLimits of(int size) {
         return new OffloadLimits(size, size, size, size);

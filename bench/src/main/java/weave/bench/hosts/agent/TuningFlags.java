@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import weave.core.fastdp.FastMtu;
+import weave.core.tuning.Tuning;
 
 /** The flags of a temporary daemon. Each host checks them against the allow-list here. */
 public final class TuningFlags {
@@ -25,7 +27,7 @@ public final class TuningFlags {
             new TreeMap<>(
                     Map.ofEntries(
                             Map.entry(ENCRYPTED, oneOf(TRUE)),
-                            Map.entry("--batch", range(1, 1024)),
+                            Map.entry("--batch", range(1, Tuning.BATCH_MAX)),
                             Map.entry("--big-tcp", oneOf("auto", "on", "off")),
                             Map.entry("--busy-poll", range(0, 10_000)),
                             Map.entry("--cpus", cpuList()),
@@ -36,10 +38,10 @@ public final class TuningFlags {
                             Map.entry("--huge-pages", SWITCH),
                             Map.entry("--idle", oneOf("block", "yield", "spin")),
                             Map.entry("--lanes", lanes()),
-                            Map.entry("--mtu", range(68, 65_521)),
+                            Map.entry("--mtu", range(FastMtu.MIN, FastMtu.MAX)),
                             Map.entry("--no-bypass", SWITCH),
                             Map.entry("--offloads", oneOf("on", "off")),
-                            Map.entry("--queues", range(1, 8)),
+                            Map.entry("--queues", range(1, Tuning.QUEUES_MAX)),
                             Map.entry("--socket-buffers", range(65_536, 1_073_741_823)),
                             Map.entry(
                                     "--threads", oneOf("auto", "shared", "dedicated", "adaptive")),

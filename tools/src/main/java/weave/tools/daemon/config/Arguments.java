@@ -29,12 +29,6 @@ public final class Arguments {
     /** {@code IFNAMSIZ} of {@code <linux/if.h>} less the closing zero. */
     private static final int INTERFACE_NAME_LENGTH_MAX = 15;
 
-    /** What IPv4 asks of every link, RFC 791. */
-    private static final int MTU_MIN = 68;
-
-    /** A TAP's largest: 65535 less an Ethernet header. */
-    private static final int MTU_MAX = 65_521;
-
     private static final int TIME_SCALE_MAX = 10;
     private static final int PORT_MAX = 65_535;
     private static final int NICKNAME_LENGTH_MAX = 255;
@@ -73,7 +67,7 @@ public final class Arguments {
         if (source == null || source.value().equals("0")) {
             return FastMtu.DEFAULT;
         }
-        return number(source, MTU_MIN, MTU_MAX);
+        return number(source, FastMtu.MIN, FastMtu.MAX);
     }
 
     public InetAddress host(String given) {
