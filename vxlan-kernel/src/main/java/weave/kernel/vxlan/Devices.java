@@ -283,6 +283,11 @@ final class Devices implements AutoCloseable {
         return links;
     }
 
+    Link require(String name) {
+        return links.byName(name)
+                .orElseThrow(() -> new LinuxException("look up " + name, Errno.ENODEV));
+    }
+
     /** Returns the ids of the maps of the program that a predecessor has left on a VXLAN device. */
     static Optional<List<Integer>> mapsLeft(String bridge) {
         try (Links links = new Links();

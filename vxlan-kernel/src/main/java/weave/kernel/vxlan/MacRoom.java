@@ -3,6 +3,7 @@ package weave.kernel.vxlan;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import weave.core.peer.PeerName;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
@@ -18,6 +19,12 @@ final class MacRoom {
 
     /** With fewer addresses than this, the crowd is over. */
     private static final int CROWDED = DatapathMaps.MACS_MAX / 4 * 3;
+
+    /**
+     * A MAC address's entry is removed after this time, so that user space sees a frame of this
+     * address again.
+     */
+    private static final int MAC_SECONDS_MAX = 300;
 
     private final MacEntries macs;
     private final PeerEntries peers;
@@ -45,6 +52,14 @@ final class MacRoom {
         }
     }
 
+    void putRemote(long mac, int shortId) {
+        put(() -> macs.putRemote(mac, shortId, nowSeconds()));
+    }
+
+    private static int nowSeconds() {
+        return (int) TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
+    }
+
     private void tell(MacEntries.Source source) {
         String who =
                 source.isLocal()
@@ -62,8 +77,9 @@ final class MacRoom {
                 + ", whose oldest entries are evicted; others are not affected";
     }
 
-    /** Forgets who had too many, if that is over. To be called from time to time. */
-    void look() {
+    /** Removes old remote addresses, and forgets who had too many if that is over. */
+    void sweep() {
+        macs.removeRemoteOlder(nowSeconds() - MAC_SECONDS_MAX);
         if (macs.count() < CROWDED) {
             busiest = "";
         }

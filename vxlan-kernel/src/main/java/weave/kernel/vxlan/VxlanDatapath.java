@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.DirectChannel;
@@ -23,8 +22,6 @@ import weave.core.fastdp.UpcallPort;
 import weave.core.overlay.OverlayTraffic;
 import weave.core.udp.SocketFamily;
 import weave.kernel.attach.ProgramKeeper;
-import weave.kernel.link.Link;
-import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.netlink.TcConstants;
@@ -35,12 +32,6 @@ import weave.linux.netlink.TcConstants;
  */
 public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     private static final Logger LOG = System.getLogger("weaved.fastdp");
-
-    /**
-     * A MAC address's entry is removed after this time, so that user space sees a frame of this
-     * address again.
-     */
-    private static final int MAC_SECONDS_MAX = 300;
 
     private static final int SWEEP_SECONDS = 60;
 
@@ -195,10 +186,11 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
      * on the datapath.
      */
     private void prepare() {
-        devices.links().setUp(link(config.upcallTap()));
-        devices.attachBridgePort(link(config.bridgeTap()));
+        devices.links().setUp(devices.require(config.upcallTap()));
+        devices.attachBridgePort(devices.require(config.bridgeTap()));
         refusals.attempt(
-                "bypass the bridge for sleeve", () -> devices.attachTap(link(config.bridgeTap())));
+                "bypass the bridge for sleeve",
+                () -> devices.attachTap(devices.require(config.bridgeTap())));
         standIn.adopt();
         bigTcp.probe(vxlans.forPort(config.udpPort()));
         uplinks.prepare();
@@ -211,12 +203,6 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         return bigTcp;
     }
 
-    private Link link(String name) {
-        return devices.links()
-                .byName(name)
-                .orElseThrow(() -> new LinuxException("look up " + name, Errno.ENODEV));
-    }
-
     @Override
     public String name() {
         return "vxlan";
@@ -226,8 +212,8 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     public void start(ScheduledExecutorService own) {
         tasks.start(own);
         // Both devices exist as long as this process, and the TAP is a port of the bridge by now.
-        bridgeTap = link(config.bridgeTap()).index();
-        settings.devices(link(config.upcallTap()).index(), bridgeTap);
+        bridgeTap = devices.require(config.bridgeTap()).index();
+        settings.devices(devices.require(config.upcallTap()).index(), bridgeTap);
         devices.begin();
         standIn.renew();
         follower =
@@ -428,9 +414,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     public void learned(long mac, long peer) {
         int shortId = peers.shortIdOf(peer);
         if (shortId != ForwardingSnapshot.NO_SHORT_ID) {
-            refusals.attempt(
-                    "program MACs",
-                    () -> room.put(() -> macs.putRemote(mac, shortId, nowSeconds())));
+            refusals.attempt("program MACs", () -> room.putRemote(mac, shortId));
         }
     }
 
@@ -464,13 +448,8 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     }
 
     private void sweep() {
-        macs.removeRemoteOlder(nowSeconds() - MAC_SECONDS_MAX);
-        room.look();
+        room.sweep();
         lookAtLinks();
-    }
-
-    private static int nowSeconds() {
-        return (int) TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
     }
 
     @Override
