@@ -21,8 +21,8 @@ import weave.kernel.link.Link;
 import weave.kernel.netfilter.BaseChain;
 import weave.kernel.netfilter.BridgeNetfilter;
 import weave.linux.LinuxException;
-import weave.tools.host.firewall.analysis.AddressSpan;
 import weave.tools.host.firewall.analysis.HostFacts;
+import weave.tools.host.firewall.rules.AddressSpan;
 import weave.tools.host.monitor.HostSnapshot;
 import weave.tools.host.monitor.HostState;
 

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import weave.kernel.link.Link;
 import weave.kernel.link.LinkAddress;
-import weave.tools.host.firewall.analysis.AddressSpan;
 import weave.tools.host.firewall.analysis.HostFacts;
+import weave.tools.host.firewall.rules.AddressSpan;
 import weave.tools.host.monitor.HostSnapshot;
 
 /** Derives the {@link HostFacts} from a snapshot. */

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import weave.tools.host.firewall.analysis.AddressSpan;
 import weave.tools.host.firewall.analysis.EntryChain;
 import weave.tools.host.firewall.analysis.HostFacts;
 import weave.tools.host.firewall.analysis.Obstacle;
 import weave.tools.host.firewall.analysis.RuleTable;
 import weave.tools.host.firewall.analysis.TableAnalysis;
 import weave.tools.host.firewall.analysis.Traffic;
+import weave.tools.host.firewall.rules.AddressSpan;
 
 /** A real node's iptables rules with one more inserted, given as "table chain rule". */
 @Timeout(60)

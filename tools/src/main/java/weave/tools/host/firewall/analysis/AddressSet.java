@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import weave.tools.host.firewall.rules.AddressSpan;
 
 /**
  * A set of addresses of one family, as numbers. It may extend beyond the family's last address.

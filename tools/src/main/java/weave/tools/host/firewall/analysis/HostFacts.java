@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import weave.tools.host.firewall.rules.AddressSpan;
+import weave.tools.host.firewall.rules.Match;
 
 /**
  * The host's configuration, as far as the meaning of rules depends on it.

@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import weave.tools.host.firewall.analysis.Match.Side;
+import weave.tools.host.firewall.rules.AddressSpan;
+import weave.tools.host.firewall.rules.Match;
+import weave.tools.host.firewall.rules.Match.Side;
+import weave.tools.host.firewall.rules.Rule;
+import weave.tools.host.firewall.rules.Target;
 
 /**
  * Recognises kube-proxy's rules for service addresses, which must lie outside the overlay.

@@ -4,7 +4,11 @@ import static weave.linux.netlink.NetfilterConstants.NF_INET_POST_ROUTING;
 import static weave.linux.netlink.NetfilterConstants.NF_INET_PRE_ROUTING;
 
 import java.util.function.IntSupplier;
-import weave.tools.host.firewall.analysis.Match.Side;
+import weave.tools.host.firewall.rules.AddressSpan;
+import weave.tools.host.firewall.rules.Match;
+import weave.tools.host.firewall.rules.Match.Side;
+import weave.tools.host.firewall.rules.Rule;
+import weave.tools.host.firewall.rules.Target;
 
 /**
  * Evaluates the conditions of rules for one kind of traffic at one hook. Protocols and ports never

@@ -1,6 +1,6 @@
 package weave.tools.host.firewall.analysis;
 
-import weave.tools.host.firewall.analysis.Match.Side;
+import weave.tools.host.firewall.rules.Match.Side;
 
 /** The packets that have one of these sources and one of these destinations. */
 record Region(AddressSet sources, AddressSet destinations) {

@@ -10,6 +10,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import weave.kernel.netfilter.NftablesReader;
+import weave.tools.host.firewall.rules.IptablesDialect;
+import weave.tools.host.firewall.rules.IptablesParser;
+import weave.tools.host.firewall.rules.MarkSetters;
+import weave.tools.host.firewall.rules.NftDecoder;
+import weave.tools.host.firewall.rules.NftSetKind;
+import weave.tools.host.firewall.rules.NftSets;
+import weave.tools.host.firewall.rules.Rule;
+import weave.tools.host.firewall.rules.Target;
 
 /** The chains of one table, each read and parsed when it is first needed. */
 public final class RuleTable {

@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import weave.tools.host.firewall.analysis.Match.Side;
+import weave.tools.host.firewall.rules.AddressSpan;
+import weave.tools.host.firewall.rules.Match;
+import weave.tools.host.firewall.rules.Match.Side;
+import weave.tools.host.firewall.rules.Rule;
+import weave.tools.host.firewall.rules.Target;
 
 /**
  * Verifies that the chains behind a ClusterIP do nothing but choose an endpoint and translate to

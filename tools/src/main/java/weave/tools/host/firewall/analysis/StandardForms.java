@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import weave.core.fastdp.EspKernel;
-import weave.tools.host.firewall.analysis.Match.Side;
+import weave.tools.host.firewall.rules.AddressSpan;
+import weave.tools.host.firewall.rules.Match;
+import weave.tools.host.firewall.rules.Match.Side;
+import weave.tools.host.firewall.rules.Rule;
+import weave.tools.host.firewall.rules.Target;
 
 /** Recognises the rules of Docker, portmap and weaved, and kube-proxy's for invalid packets. */
 record StandardForms(HostFacts host, RuleTable table, EntryChain entry) {

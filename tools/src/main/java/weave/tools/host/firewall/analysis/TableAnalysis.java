@@ -11,6 +11,10 @@ import java.util.Set;
 import java.util.function.IntSupplier;
 import weave.tools.host.firewall.analysis.PacketMatcher.Evaluation;
 import weave.tools.host.firewall.analysis.PacketMatcher.Outcome;
+import weave.tools.host.firewall.rules.AddressSpan;
+import weave.tools.host.firewall.rules.Match;
+import weave.tools.host.firewall.rules.Rule;
+import weave.tools.host.firewall.rules.Target;
 
 /**
  * Follows a kind of traffic through the chains of one table, and finds the rules that would do more

@@ -1,10 +1,10 @@
-package weave.tools.host.firewall.analysis;
+package weave.tools.host.firewall.rules;
 
 import java.util.List;
 import java.util.Optional;
 
 /** What a rule does with a packet that matches. */
-sealed interface Target {
+public sealed interface Target {
     /**
      * @param returns false for a goto
      */

@@ -1,11 +1,11 @@
-package weave.tools.host.firewall.analysis;
+package weave.tools.host.firewall.rules;
 
 import static weave.linux.netlink.NetfilterConstants.NFT_SET_EVAL;
 import static weave.linux.netlink.NetfilterConstants.NFT_SET_INTERVAL;
 import static weave.linux.netlink.NetfilterConstants.NFT_SET_TIMEOUT;
 
 /** How the elements of an nftables set or map are to be read. */
-enum NftSetKind {
+public enum NftSetKind {
     /** Each element is one key. */
     KEYS,
 
@@ -15,7 +15,7 @@ enum NftSetKind {
     /** Packets or timeouts may change the elements, which causes no notification. */
     DYNAMIC;
 
-    static NftSetKind of(int flags) {
+    public static NftSetKind of(int flags) {
         if ((flags & (NFT_SET_EVAL | NFT_SET_TIMEOUT)) != 0) {
             return DYNAMIC;
         }

@@ -1,4 +1,4 @@
-package weave.tools.host.firewall.analysis;
+package weave.tools.host.firewall.rules;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import weave.tools.host.firewall.analysis.Match.Side;
+import weave.tools.host.firewall.rules.Match.Side;
 
 /** Parses one rule as {@code iptables-save} prints it. Stops at the first unknown word. */
-final class IptablesParser {
+public final class IptablesParser {
     /** Modules that have no side effect, or whose options below account for it. */
     private static final Set<String> MODULES =
             Set.of(
@@ -81,7 +81,7 @@ final class IptablesParser {
     /**
      * @param chains of the rule's table
      */
-    static Rule parse(String rule, Set<String> chains) {
+    public static Rule parse(String rule, Set<String> chains) {
         IptablesParser parser = new IptablesParser(split(rule));
         Target target = parser.readRule(chains);
         return new Rule(parser.matches, target, parser.comment, rule);

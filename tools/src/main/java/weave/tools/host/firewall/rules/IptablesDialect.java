@@ -1,4 +1,4 @@
-package weave.tools.host.firewall.analysis;
+package weave.tools.host.firewall.rules;
 
 import static weave.linux.netlink.NetfilterConstants.NFTA_CMP_OP;
 import static weave.linux.netlink.NetfilterConstants.NFTA_IMMEDIATE_DREG;
@@ -17,10 +17,10 @@ import weave.kernel.netfilter.NftRule;
  * Recognises the instructions that {@code iptables-nft} writes. It lists some others without an
  * error but wrongly: it omits set lookups and stores, and shows an address range as one address.
  */
-final class IptablesDialect {
+public final class IptablesDialect {
     private IptablesDialect() {}
 
-    static boolean expresses(List<NftRule> chain) {
+    public static boolean expresses(List<NftRule> chain) {
         return chain.stream().allMatch(IptablesDialect::expresses);
     }
 

@@ -1,8 +1,8 @@
-package weave.tools.host.firewall.analysis;
+package weave.tools.host.firewall.rules;
 
 import java.util.List;
 import java.util.Optional;
-import weave.tools.host.firewall.analysis.Match.Side;
+import weave.tools.host.firewall.rules.Match.Side;
 
 /**
  * A rule of iptables or nftables. If it was understood only in part, the matches are those before
@@ -12,28 +12,28 @@ import weave.tools.host.firewall.analysis.Match.Side;
  * @param comment of an iptables rule; otherwise empty
  * @param text identifies the rule for the operator
  */
-record Rule(List<Match> matches, Target target, String comment, String text) {
-    boolean has(Match.Kind kind) {
+public record Rule(List<Match> matches, Target target, String comment, String text) {
+    public boolean has(Match.Kind kind) {
         return matches.contains(kind);
     }
 
     /** Whether the rule can distinguish a connection that conntrack has translated. */
-    boolean testsTranslation() {
+    public boolean testsTranslation() {
         return has(Match.Kind.TRANSLATED) || has(Match.Kind.CONNECTION_TUPLE);
     }
 
     /** The addresses that the source or destination must be among. */
-    Optional<List<AddressSpan>> addresses(Side side) {
+    public Optional<List<AddressSpan>> addresses(Side side) {
         return addresses(side, false);
     }
 
     /** The addresses that the source or destination must not be among. */
-    Optional<List<AddressSpan>> excludedAddresses(Side side) {
+    public Optional<List<AddressSpan>> excludedAddresses(Side side) {
         return addresses(side, true);
     }
 
     /** The one address that the source or destination must be. */
-    Optional<AddressSpan> address(Side side) {
+    public Optional<AddressSpan> address(Side side) {
         return addresses(side)
                 .filter(spans -> spans.size() == 1 && spans.getFirst().isSingle())
                 .map(List::getFirst);

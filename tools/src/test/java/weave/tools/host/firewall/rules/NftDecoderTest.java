@@ -1,4 +1,4 @@
-package weave.tools.host.firewall.analysis;
+package weave.tools.host.firewall.rules;
 
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 

@@ -1,4 +1,4 @@
-package weave.tools.host.firewall.analysis;
+package weave.tools.host.firewall.rules;
 
 import static weave.linux.netlink.NetfilterConstants.NFPROTO_IPV4;
 import static weave.linux.netlink.NetfilterConstants.NFPROTO_IPV6;
@@ -35,7 +35,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalInt;
 import weave.kernel.netfilter.NftExpression;
-import weave.tools.host.firewall.analysis.Match.Side;
+import weave.tools.host.firewall.rules.Match.Side;
 
 /**
  * The content of an nftables register, in terms of the packet.

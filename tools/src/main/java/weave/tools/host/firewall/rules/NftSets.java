@@ -1,4 +1,4 @@
-package weave.tools.host.firewall.analysis;
+package weave.tools.host.firewall.rules;
 
 import static weave.linux.netlink.NetfilterConstants.NFT_GOTO;
 import static weave.linux.netlink.NetfilterConstants.NFT_JUMP;
@@ -20,7 +20,7 @@ import weave.kernel.netfilter.NftData;
 import weave.kernel.netfilter.NftElement;
 
 /** Interprets the sets and verdict maps of one nftables table. */
-final class NftSets {
+public final class NftSets {
     private static final int IPV4_BYTES = 4;
     private static final int IPV6_BYTES = 16;
 
@@ -29,7 +29,7 @@ final class NftSets {
     private final int addressLength;
     private final Map<String, Optional<List<AddressSpan>>> addressSets = new HashMap<>();
 
-    NftSets(
+    public NftSets(
             Function<String, List<NftElement>> source,
             Function<String, NftSetKind> kinds,
             boolean isIpv6) {

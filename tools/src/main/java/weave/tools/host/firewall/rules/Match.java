@@ -1,9 +1,9 @@
-package weave.tools.host.firewall.analysis;
+package weave.tools.host.firewall.rules;
 
 import java.util.List;
 
 /** One condition of a rule. */
-sealed interface Match {
+public sealed interface Match {
     /** The source address or input interface; the destination address or output interface. */
     enum Side {
         SOURCE,

@@ -1,4 +1,4 @@
-package weave.tools.host.firewall.analysis;
+package weave.tools.host.firewall.rules;
 
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -33,7 +33,7 @@ public record AddressSpan(int bits, BigInteger first, BigInteger last) {
     }
 
     /** Parses an address with an optional prefix length; empty for anything else. */
-    static Optional<AddressSpan> parse(String text) {
+    public static Optional<AddressSpan> parse(String text) {
         int slash = text.indexOf('/');
         try {
             byte[] address =
@@ -50,33 +50,33 @@ public record AddressSpan(int bits, BigInteger first, BigInteger last) {
         }
     }
 
-    boolean isSingle() {
+    public boolean isSingle() {
         return first.equals(last);
     }
 
-    boolean isRoutableIpv6() {
+    public boolean isRoutableIpv6() {
         return bits == LINK_LOCAL_6.bits && !LINK_LOCAL_6.contains(this);
     }
 
-    boolean isAll() {
+    public boolean isAll() {
         return first.signum() == 0 && last.bitCount() == bits;
     }
 
-    boolean isIpv6() {
+    public boolean isIpv6() {
         return bits == LINK_LOCAL_6.bits;
     }
 
-    boolean isLoopback() {
+    public boolean isLoopback() {
         return LOOPBACK_4.contains(this) || LOOPBACK_6.contains(this);
     }
 
-    boolean contains(AddressSpan other) {
+    public boolean contains(AddressSpan other) {
         return bits == other.bits
                 && first.compareTo(other.first) <= 0
                 && last.compareTo(other.last) >= 0;
     }
 
-    boolean overlaps(AddressSpan other) {
+    public boolean overlaps(AddressSpan other) {
         return bits == other.bits
                 && first.compareTo(other.last) <= 0
                 && last.compareTo(other.first) >= 0;

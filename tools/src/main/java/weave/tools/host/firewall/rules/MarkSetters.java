@@ -1,4 +1,4 @@
-package weave.tools.host.firewall.analysis;
+package weave.tools.host.firewall.rules;
 
 import static weave.linux.netlink.NetfilterConstants.NFTA_BITWISE_MASK;
 import static weave.linux.netlink.NetfilterConstants.NFTA_BITWISE_XOR;
@@ -24,7 +24,7 @@ import weave.kernel.netfilter.NftRule;
  * @param bits that the rules may set
  * @param jumps the chains that they lead to
  */
-record MarkSetters(int bits, List<String> jumps) {
+public record MarkSetters(int bits, List<String> jumps) {
     private static final int ANY = -1;
     private static final Pattern TARGET = Pattern.compile("(?:^| )-[jg] (\\S+)");
     private static final Pattern VALUE =
@@ -33,7 +33,7 @@ record MarkSetters(int bits, List<String> jumps) {
             Pattern.compile("-j HMARK| --map-mark| --(left|right)-shift-mark");
 
     /** Text in a comment can only add to the result. */
-    static MarkSetters ofIptables(List<String> rules) {
+    public static MarkSetters ofIptables(List<String> rules) {
         int bits = 0;
         List<String> jumps = new ArrayList<>();
         for (String rule : rules) {
@@ -47,7 +47,7 @@ record MarkSetters(int bits, List<String> jumps) {
         return new MarkSetters(bits, jumps);
     }
 
-    static MarkSetters ofNftables(List<NftRule> rules, NftSets sets) {
+    public static MarkSetters ofNftables(List<NftRule> rules, NftSets sets) {
         int bits = 0;
         List<String> jumps = new ArrayList<>();
         for (NftRule rule : rules) {

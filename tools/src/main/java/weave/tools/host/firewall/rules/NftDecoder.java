@@ -1,4 +1,4 @@
-package weave.tools.host.firewall.analysis;
+package weave.tools.host.firewall.rules;
 
 import static weave.linux.netlink.NetfilterConstants.NFTA_BITWISE_DREG;
 import static weave.linux.netlink.NetfilterConstants.NFTA_BITWISE_MASK;
@@ -44,14 +44,14 @@ import java.util.stream.Stream;
 import weave.kernel.netfilter.NftElement;
 import weave.kernel.netfilter.NftExpression;
 import weave.kernel.netfilter.NftRule;
-import weave.tools.host.firewall.analysis.Match.Side;
-import weave.tools.host.firewall.analysis.NftOperand.Field;
+import weave.tools.host.firewall.rules.Match.Side;
+import weave.tools.host.firewall.rules.NftOperand.Field;
 
 /**
  * Translates the instructions of an nftables rule to matches and a target, by tracking what the
  * registers hold. Stops at the first instruction that has an effect or is unknown.
  */
-final class NftDecoder {
+public final class NftDecoder {
     private static final int WORDS_PER_REGISTER = 4;
     private static final Set<String> TESTS = Set.of("cmp", "range", "lookup");
     private static final List<Field> PORT_KEY = List.of(Field.PROTOCOL, Field.DESTINATION_PORT);
@@ -86,7 +86,7 @@ final class NftDecoder {
     /**
      * A rule is named by its position: its handle changes whenever its owner rewrites the chain.
      */
-    static List<Rule> decode(List<NftRule> chain, NftSets sets) {
+    public static List<Rule> decode(List<NftRule> chain, NftSets sets) {
         List<Rule> rules = new ArrayList<>();
         for (int i = 0; i < chain.size(); i++) {
             String comment = chain.get(i).comment();
