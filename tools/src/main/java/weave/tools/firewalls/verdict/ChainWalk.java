@@ -6,13 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import weave.tools.host.firewall.rules.Rule;
+import weave.tools.host.firewall.rules.Target;
 
 /**
  * Follows one packet through chains, taking both branches of every uncertain rule. It is blocked
  * only if all branches drop it, so a rule that is not understood never causes a false alarm.
  */
 final class ChainWalk {
-    private final Function<String, List<Step>> steps;
+    private final Function<String, List<Rule>> chains;
+    private final RuleEvaluator evaluator;
     private final Map<String, Outcome> outcomes = new HashMap<>();
     private final List<String> entered = new ArrayList<>();
 
@@ -21,11 +24,9 @@ final class ChainWalk {
      */
     private record Outcome(boolean mayAccept, boolean mayReturn, String dropper) {}
 
-    /**
-     * @param steps the rules of a chain that may match the packet
-     */
-    ChainWalk(Function<String, List<Step>> steps) {
-        this.steps = steps;
+    ChainWalk(Function<String, List<Rule>> chains, RuleEvaluator evaluator) {
+        this.chains = chains;
+        this.evaluator = evaluator;
     }
 
     /**
@@ -55,15 +56,18 @@ final class ChainWalk {
     private Outcome walk(String chain, boolean isCertain) {
         boolean mayAccept = false;
         boolean mayReturn = false;
-        for (Step step : steps.apply(chain)) {
+        for (Rule rule : chains.apply(chain)) {
+            RuleEvaluator.Step step = evaluator.evaluate(rule);
             Outcome target =
-                    switch (step.action()) {
-                        case ACCEPT -> new Outcome(true, false, chain);
-                        case DROP -> new Outcome(false, false, chain);
-                        case RETURN -> new Outcome(false, true, chain);
-                        case JUMP, GOTO -> enter(step.chain(), isCertain && step.isCertain());
+                    switch (step.target()) {
+                        case Target.Kind.ACCEPT, Target.Kind.DIVERT ->
+                                new Outcome(true, false, chain);
+                        case Target.Kind.DROP -> new Outcome(false, false, chain);
+                        case Target.Jump jump -> enter(jump.chain(), isCertain && step.isCertain());
+                        // Any other target is like a jump to an empty chain.
+                        default -> new Outcome(false, true, chain);
                     };
-            boolean continues = step.action() == Step.Action.JUMP && target.mayReturn;
+            boolean continues = !step.target().leavesChain() && target.mayReturn;
             mayAccept |= target.mayAccept;
             mayReturn |= target.mayReturn && !continues;
             if (step.isCertain() && !continues) {

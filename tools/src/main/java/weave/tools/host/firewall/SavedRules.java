@@ -103,7 +103,7 @@ public final class SavedRules {
     }
 
     /** The rules of all chains, as {@link #rules} returns them. */
-    Map<String, List<String>> byChain() {
+    public Map<String, List<String>> byChain() {
         return Collections.unmodifiableMap(chains);
     }
 

@@ -96,7 +96,8 @@ final class PacketMatcher {
             case Match.Kind.OTHER_FAMILY -> Outcome.NEVER;
             case Match.Kind.TRANSLATED -> possibleIf(traffic != Traffic.CONTAINERS);
             case Match.Kind.AFFINITY, Match.Kind.COUNTER -> Outcome.SIDE_EFFECT;
-            case Match.Kind _ -> Outcome.SOMETIMES;
+            case Match.Kind.STATEMENT, Match.Kind.UNKNOWN -> Outcome.SIDE_EFFECT;
+            case Match.Kind _, Match.Comparison _ -> Outcome.SOMETIMES;
         };
     }
 

@@ -48,10 +48,7 @@ public final class RuleTable {
      */
     public static RuleTable ofIptables(Map<String, List<String>> chains, boolean isIpv6) {
         Function<String, List<Rule>> parsed =
-                chain ->
-                        chains.getOrDefault(chain, List.of()).stream()
-                                .map(rule -> IptablesParser.parse(rule, chains.keySet()))
-                                .toList();
+                chain -> RuleForms.of(IptablesParser.parse(chains, chain));
         return new RuleTable(
                 isIpv6,
                 parsed,
@@ -64,7 +61,7 @@ public final class RuleTable {
         NftSets sets =
                 new NftSets(reader::elements, set -> NftSetKind.of(reader.setFlags(set)), isIpv6);
         Function<String, List<Rule>> decoded =
-                chain -> NftDecoder.decode(reader.rules(chain), sets);
+                chain -> RuleForms.of(NftDecoder.decode(reader.rules(chain), sets));
         return new RuleTable(
                 isIpv6,
                 decoded,

@@ -126,10 +126,10 @@ public final class TableAnalysis {
                 }
                 boolean isCertain = evaluation.outcome() == Outcome.ALWAYS;
                 acceptsAll |= result.acceptsAll && isCertain && !mayHaveLeft;
-                if (leavesChain(rule.target()) && isCertain) {
+                if (rule.target().leavesChain() && isCertain) {
                     break;
                 }
-                mayHaveLeft |= leavesChain(rule.target()) && !evaluation.isForHost();
+                mayHaveLeft |= rule.target().leavesChain() && !evaluation.isForHost();
                 exposed = isBorder ? exposed : StandardForms.exposedSubnet(rule);
             }
             return new Result(List.copyOf(found), acceptsAll);
@@ -170,7 +170,7 @@ public final class TableAnalysis {
 
         private Result follow(Rule rule, String chain, int depth) {
             Result obstacle = Result.of(Obstacle.in(chain, rule.text()));
-            boolean endsEarly = leavesChain(rule.target()) || rule.target() == Target.Kind.ACCEPT;
+            boolean endsEarly = rule.target().leavesChain() || rule.target() == Target.Kind.ACCEPT;
             if (!mayEndEarly() && endsEarly) {
                 return obstacle;
             }
@@ -192,11 +192,6 @@ public final class TableAnalysis {
                 case SERVICES -> !entry.isNat() || entry.hook() != NF_INET_PRE_ROUTING;
                 case VXLAN -> false;
             };
-        }
-
-        private static boolean leavesChain(Target target) {
-            return target == Target.Kind.RETURN
-                    || (target instanceof Target.Jump jump && !jump.returns());
         }
     }
 }

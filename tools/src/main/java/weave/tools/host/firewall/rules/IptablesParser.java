@@ -1,15 +1,20 @@
 package weave.tools.host.firewall.rules;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import weave.core.policy.AddressPrefix;
 import weave.tools.host.firewall.rules.Match.Side;
 
-/** Parses one rule as {@code iptables-save} prints it. Stops at the first unknown word. */
+/** Parses one rule as {@code iptables-save} prints it. */
 public final class IptablesParser {
     /** Modules that have no side effect, or whose options below account for it. */
     private static final Set<String> MODULES =
@@ -36,7 +41,6 @@ public final class IptablesParser {
             Map.ofEntries(
                     Map.entry("--sport", 1),
                     Map.entry("--sports", 1),
-                    Map.entry("--dports", 1),
                     Map.entry("--tcp-flags", 2),
                     Map.entry("--match-set", 2),
                     Map.entry("--dir", 1),
@@ -67,22 +71,35 @@ public final class IptablesParser {
             Pattern.compile("0x(\\p{XDigit}{1,8})(?:/0x(\\p{XDigit}{1,8}))?");
     private static final Pattern MARK_COPY =
             Pattern.compile("--(save|restore)-mark( --(nf|ct)?mask \\S+)*");
+    private static final Pattern PORTS = Pattern.compile("\\d{1,5}([:,]\\d{1,5})*");
+    private static final Map<String, String> PROTOCOLS =
+            Map.of("tcp", "6", "udp", "17", "ipv6-icmp", "58");
     private static final int HEXADECIMAL = 16;
 
-    private final List<String> words;
+    private final List<String> words = new ArrayList<>();
+
+    /** The positions of the words in quotes, which are never options. */
+    private final BitSet quoted = new BitSet();
+
     private final List<Match> matches = new ArrayList<>();
     private String comment = "";
     private int position;
 
-    private IptablesParser(List<String> words) {
-        this.words = words;
+    private IptablesParser(String rule) {
+        split(rule);
     }
 
     /**
-     * @param chains of the rule's table
+     * @param table the rules of each chain, without {@code -A CHAIN}
      */
-    public static Rule parse(String rule, Set<String> chains) {
-        IptablesParser parser = new IptablesParser(split(rule));
+    public static List<Rule> parse(Map<String, List<String>> table, String chain) {
+        return table.getOrDefault(chain, List.of()).stream()
+                .map(rule -> parse(rule, table.keySet()))
+                .toList();
+    }
+
+    private static Rule parse(String rule, Set<String> chains) {
+        IptablesParser parser = new IptablesParser(rule);
         Target target = parser.readRule(chains);
         return new Rule(parser.matches, target, parser.comment, rule);
     }
@@ -90,33 +107,32 @@ public final class IptablesParser {
     private Target readRule(Set<String> chains) {
         while (position < words.size()) {
             String word = next();
-            if (word.equals("-j") || word.equals("-g")) {
+            if (quoted.get(position - 1)) {
+                matches.add(Match.Kind.UNKNOWN);
+            } else if (word.equals("-j") || word.equals("-g")) {
                 return readTarget(word.equals("-j"), chains);
-            }
-            boolean isNegated = word.equals("!");
-            if (!readOption(isNegated ? next() : word, isNegated)) {
-                break;
+            } else {
+                boolean isNegated = word.equals("!");
+                readOption(isNegated ? next() : word, isNegated);
             }
         }
         return Target.Kind.OTHER;
     }
 
-    /** Returns whether the option is known. */
-    private boolean readOption(String option, boolean isNegated) {
+    private void readOption(String option, boolean isNegated) {
         switch (option) {
-            case "-m" -> {
-                return MODULES.contains(next());
-            }
+            case "-m" -> readModule(next());
             case "--comment" -> comment = next();
             case "-s" -> matches.add(address(Side.SOURCE, isNegated));
             case "-d" -> matches.add(address(Side.DESTINATION, isNegated));
             case "-i" -> matches.add(device(Side.SOURCE, isNegated));
             case "-o" -> matches.add(device(Side.DESTINATION, isNegated));
-            case "-p" -> add(!next().isEmpty() && !isNegated, Match.Kind.PROTOCOL);
-            case "--dport" -> add(!next().contains(":") && !isNegated, Match.Kind.DESTINATION_PORT);
+            case "-p" -> matches.add(protocol(next(), isNegated));
+            case "--dport" -> matches.add(ports(next(), isNegated, true));
+            case "--dports" -> matches.add(ports(next(), isNegated, false));
+            case "--icmpv6-type" -> matches.add(icmpType(next(), isNegated));
             case "--src-type" -> add(next().equals("LOCAL") && !isNegated, Match.Kind.LOCAL_SOURCE);
-            case "--dst-type" ->
-                    add(next().equals("LOCAL") && !isNegated, Match.Kind.LOCAL_DESTINATION);
+            case "--dst-type" -> matches.add(destinationType(next(), isNegated));
             case "--ctstate", "--state" -> matches.add(state(next(), isNegated));
             case "--ctorigdst", "--ctorigdstport", "--ctreplsrc", "--ctreplsrcport" ->
                     add(!next().isEmpty(), Match.Kind.CONNECTION_TUPLE);
@@ -130,31 +146,85 @@ public final class IptablesParser {
                 next();
                 matches.add(Match.Kind.COUNTER);
             }
-            default -> {
-                return skip(option);
-            }
+            default -> skip(option);
         }
-        return true;
     }
 
-    private boolean skip(String option) {
-        if (NARROWING.containsKey(option)) {
-            matches.add(Match.Kind.OTHER);
-            position += NARROWING.get(option);
-            return true;
+    private void readModule(String name) {
+        if (!MODULES.contains(name)) {
+            // icmp6 tests only what its options say; others, such as rpfilter, need no option.
+            matches.add(name.equals("icmp6") ? Match.Kind.STATEMENT : Match.Kind.UNKNOWN);
         }
-        position += PARAMETERS.getOrDefault(option, 0);
-        return PARAMETERS.containsKey(option);
+    }
+
+    private void skip(String option) {
+        if (!PARAMETERS.containsKey(option)) {
+            matches.add(NARROWING.containsKey(option) ? Match.Kind.OTHER : Match.Kind.UNKNOWN);
+        }
+        position += NARROWING.getOrDefault(option, PARAMETERS.getOrDefault(option, 0));
     }
 
     private void add(boolean isOfKind, Match.Kind kind) {
-        matches.add(isOfKind ? kind : Match.Kind.OTHER);
+        matches.add(kind.orOther(isOfKind));
+    }
+
+    private static Match compare(
+            Field field, boolean isNegated, Match form, Predicate<byte[]> test) {
+        return new Match.Comparison(field, one -> Optional.of(test.test(one) != isNegated), form);
+    }
+
+    private static Match protocol(String name, boolean isNegated) {
+        String number = PROTOCOLS.getOrDefault(name, name);
+        Match form = Match.Kind.PROTOCOL.orOther(!name.isEmpty() && !isNegated);
+        return compare(Field.PROTOCOL, isNegated, form, one -> number.equals("" + unsigned(one)));
+    }
+
+    private static Match ports(String ranges, boolean isNegated, boolean isOne) {
+        Match form =
+                Match.Kind.DESTINATION_PORT.orOther(isOne && !ranges.contains(":") && !isNegated);
+        return PORTS.matcher(ranges).matches()
+                ? compare(Field.DESTINATION_PORT, isNegated, form, one -> has(ranges, one))
+                : form;
+    }
+
+    private static boolean has(String ranges, byte[] port) {
+        return Stream.of(ranges.split(",", -1))
+                .map(range -> Stream.of(range.split(":", -1)).map(Integer::valueOf).toList())
+                .anyMatch(ends ->
+                        ends.getFirst() <= unsigned(port) && unsigned(port) <= ends.getLast());
+    }
+
+    private static int unsigned(byte[] value) {
+        return new BigInteger(1, value).intValue();
+    }
+
+    private static Match icmpType(String name, boolean isNegated) {
+        Predicate<byte[]> test =
+                header -> {
+                    int type = Byte.toUnsignedInt(header[0]);
+                    return List.of("any", "" + type, type + "/" + header[1]).contains(name);
+                };
+        return compare(Field.ICMP_HEADER, isNegated, Match.Kind.UNKNOWN, test);
+    }
+
+    private static Match destinationType(String types, boolean isNegated) {
+        Match form = Match.Kind.LOCAL_DESTINATION.orOther(types.equals("LOCAL") && !isNegated);
+        Predicate<byte[]> test =
+                type -> NftOperand.is(type, Field.RTN_LOCAL) && types.contains("LOCAL");
+        return compare(Field.DESTINATION_TYPE, isNegated, form, test);
     }
 
     private Match address(Side side, boolean isNegated) {
-        return AddressSpan.parse(next())
-                .<Match>map(span -> new Match.Address(side, isNegated, List.of(span)))
-                .orElse(Match.Kind.OTHER);
+        String network = next();
+        Optional<AddressSpan> span = AddressSpan.parse(network);
+        if (span.isPresent()) {
+            return new Match.Address(side, isNegated, List.of(span.get()));
+        }
+        // No packet has an IPv4-mapped address.
+        Field field = side == Side.SOURCE ? Field.SOURCE : Field.DESTINATION;
+        return network.startsWith("::ffff:") && AddressPrefix.parse(network).isPresent()
+                ? compare(field, isNegated, Match.Kind.OTHER, _ -> false)
+                : Match.Kind.OTHER;
     }
 
     private Match device(Side side, boolean isNegated) {
@@ -165,6 +235,15 @@ public final class IptablesParser {
     }
 
     private static Match state(String states, boolean isNegated) {
+        Predicate<byte[]> test =
+                state ->
+                        (NftOperand.is(state, Field.STATE_NEW) && states.contains("NEW"))
+                                || (NftOperand.is(state, Field.STATE_UNTRACKED)
+                                        && states.contains("UNTRACKED"));
+        return compare(Field.STATE, isNegated, stateForm(states, isNegated), test);
+    }
+
+    private static Match stateForm(String states, boolean isNegated) {
         if (states.contains("DNAT")) {
             boolean isRequired = !isNegated && states.equals("DNAT");
             return isRequired ? Match.Kind.TRANSLATED : Match.Kind.CONNECTION_TUPLE;
@@ -193,6 +272,7 @@ public final class IptablesParser {
             case "ACCEPT" -> Target.Kind.ACCEPT;
             case "RETURN" -> Target.Kind.RETURN;
             case "DROP", "REJECT" -> Target.Kind.DROP;
+            case "NFQUEUE", "QUEUE" -> Target.Kind.DIVERT;
             case "MASQUERADE", "SNAT" -> Target.Kind.SNAT;
             case "MARK" -> new Target.SetMark(words.getLast());
             case "CONNMARK" ->
@@ -225,8 +305,7 @@ public final class IptablesParser {
     }
 
     /** A word that begins with a double quote extends to the next unescaped one. */
-    private static List<String> split(String rule) {
-        List<String> words = new ArrayList<>();
+    private void split(String rule) {
         int at = 0;
         while (at < rule.length()) {
             char first = rule.charAt(at);
@@ -240,9 +319,9 @@ public final class IptablesParser {
             while (end < rule.length() && rule.charAt(end) != (isQuoted ? '"' : ' ')) {
                 end += isQuoted && rule.charAt(end) == '\\' ? 2 : 1;
             }
+            quoted.set(words.size(), isQuoted);
             words.add(rule.substring(start, Math.min(end, rule.length())));
             at = end + 1;
         }
-        return words;
     }
 }

@@ -1,9 +1,16 @@
 package weave.tools.host.firewall.rules;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** One condition of a rule. */
 public sealed interface Match {
+    /** What is known of the condition without a packet to test. */
+    default Match form() {
+        return this;
+    }
+
     /** The source address or input interface; the destination address or output interface. */
     enum Side {
         SOURCE,
@@ -48,7 +55,15 @@ public sealed interface Match {
     /** Compares the masked packet mark with a value. */
     record Mark(boolean isNegated, int value, int mask) implements Match {}
 
-    /** Conditions whose operands do not matter. */
+    /**
+     * Any test of one field.
+     *
+     * @param test returns whether it holds for a value of the field; empty if that is unknown
+     */
+    record Comparison(Field field, Function<byte[], Optional<Boolean>> test, Match form)
+            implements Match {}
+
+    /** Conditions without their operands. */
     enum Kind implements Match {
         PROTOCOL,
         DESTINATION_PORT,
@@ -84,6 +99,16 @@ public sealed interface Match {
         COUNTER,
 
         /** Any other condition without a side effect. */
-        OTHER
+        OTHER,
+
+        /** Holds for every packet, and may have a side effect. */
+        STATEMENT,
+
+        /** May or may not hold, and may have a side effect. */
+        UNKNOWN;
+
+        Kind orOther(boolean isOfKind) {
+            return isOfKind ? this : OTHER;
+        }
     }
 }

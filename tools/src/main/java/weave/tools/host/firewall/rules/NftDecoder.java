@@ -32,8 +32,11 @@ import static weave.linux.netlink.NetfilterConstants.NFT_REG32_00;
 import static weave.linux.netlink.NetfilterConstants.NFT_REG_VERDICT;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -45,15 +48,32 @@ import weave.kernel.netfilter.NftElement;
 import weave.kernel.netfilter.NftExpression;
 import weave.kernel.netfilter.NftRule;
 import weave.tools.host.firewall.rules.Match.Side;
-import weave.tools.host.firewall.rules.NftOperand.Field;
+import weave.tools.host.firewall.rules.Target.Branch;
 
 /**
  * Translates the instructions of an nftables rule to matches and a target, by tracking what the
- * registers hold. Stops at the first instruction that has an effect or is unknown.
+ * registers hold.
  */
 public final class NftDecoder {
     private static final int WORDS_PER_REGISTER = 4;
+    private static final int RANGE_SREG = 1;
+    private static final int RANGE_OP = 2;
+
+    /** The comparisons that follow NFT_CMP_NEQ. */
+    private static final int LESS = 2;
+
+    private static final int LESS_OR_EQUAL = 3;
+    private static final int GREATER = 4;
+
     private static final Set<String> TESTS = Set.of("cmp", "range", "lookup");
+
+    /** Instructions whose effect ends the rule. */
+    private static final Set<String> VERDICTS =
+            Set.of("immediate", "lookup", "reject", "queue", "synproxy", "target");
+
+    /** Instructions after whose effect the rule always continues. */
+    private static final Set<String> STATEMENTS = Set.of("payload", "meta", "ct", "counter", "log");
+
     private static final List<Field> PORT_KEY = List.of(Field.PROTOCOL, Field.DESTINATION_PORT);
     private static final List<Field> SERVICE_KEY =
             List.of(Field.DESTINATION, Field.PROTOCOL, Field.DESTINATION_PORT);
@@ -72,12 +92,13 @@ public final class NftDecoder {
     /** Loaded since the last test, by their first 32-bit word. */
     private final NavigableMap<Integer, NftOperand> registers = new TreeMap<>();
 
+    /** Loaded before the last test. nft compares one register twice for a range. */
+    private final Map<Integer, NftOperand> tested = new HashMap<>();
+
     private Optional<AddressSpan> constantAddress = Optional.empty();
 
-    /** The elements of the rule's verdict map, if it branches; otherwise null. */
-    private List<Branch> branches;
-
-    private record Branch(List<Match> matches, Target target) {}
+    /** After the load of a constant or a generated number, statements count as unknown. */
+    private boolean hasGenerated;
 
     private NftDecoder(NftSets sets) {
         this.sets = sets;
@@ -91,25 +112,37 @@ public final class NftDecoder {
         for (int i = 0; i < chain.size(); i++) {
             String comment = chain.get(i).comment();
             String text = "rule " + (i + 1) + (comment.isEmpty() ? "" : " \"" + comment + '"');
-            rules.addAll(new NftDecoder(sets).decode(chain.get(i).expressions(), text));
+            rules.add(new NftDecoder(sets).decode(chain.get(i).expressions(), text));
         }
         return rules;
     }
 
-    private List<Rule> decode(List<NftExpression> steps, String text) {
-        for (int i = 0; i < steps.size() && !matches.contains(Match.Kind.OTHER_FAMILY); i++) {
-            if (countsOnlyTheAction(steps, i)) {
-                continue;
+    private Rule decode(List<NftExpression> steps, String text) {
+        for (int i = 0; i < steps.size() && !isForOtherFamily(); i++) {
+            String name = steps.get(i).name();
+            Optional<Target> effect =
+                    countsOnlyTheAction(steps, i) ? Optional.empty() : run(steps.get(i));
+            if (effect.isPresent() && i < steps.size() - 1) {
+                addStatement(STATEMENTS.contains(name) || VERDICTS.contains(name));
             }
-            Optional<Target> target = run(steps.get(i));
-            if (target.isPresent() && i == steps.size() - 1) {
-                return rules(target.get(), text);
-            }
-            if (target.isPresent()) {
-                break;
+            if (effect.isPresent() && (i == steps.size() - 1 || VERDICTS.contains(name))) {
+                return new Rule(matches, effect.get(), "", text);
             }
         }
-        return List.of(new Rule(matches, Target.Kind.OTHER, "", text));
+        return new Rule(matches, Target.Kind.OTHER, "", text);
+    }
+
+    private boolean isForOtherFamily() {
+        return matches.stream().anyMatch(match -> match.form() == Match.Kind.OTHER_FAMILY);
+    }
+
+    /** An unknown instruction may overwrite any register. */
+    private void addStatement(boolean isKnown) {
+        matches.add(isKnown && !hasGenerated ? Match.Kind.STATEMENT : Match.Kind.UNKNOWN);
+        if (!isKnown) {
+            registers.clear();
+            tested.clear();
+        }
     }
 
     /** Such a counter is what every rule of iptables has: it follows all tests. */
@@ -117,18 +150,6 @@ public final class NftDecoder {
         return steps.get(at).name().equals("counter")
                 && at < steps.size() - 1
                 && steps.stream().skip(at).noneMatch(step -> TESTS.contains(step.name()));
-    }
-
-    private List<Rule> rules(Target target, String text) {
-        if (branches == null || matches.contains(Match.Kind.AFFINITY)) {
-            return List.of(new Rule(matches, target, "", text));
-        }
-        List<Rule> rules = new ArrayList<>();
-        for (Branch branch : branches) {
-            List<Match> all = Stream.concat(matches.stream(), branch.matches.stream()).toList();
-            rules.add(new Rule(all, branch.target, "", text));
-        }
-        return rules;
     }
 
     /** Returns the instruction's effect; empty for a load or a test. */
@@ -139,14 +160,17 @@ public final class NftDecoder {
             case "meta" -> meta(step);
             case "ct" -> conntrack(step);
             case "fib" -> load(step.number(NFTA_FIB_DREG), NftOperand.ofRoute(step));
-            case "numgen" ->
-                    load(step.number(NFTA_NG_DREG), NftOperand.of(Field.RANDOM, Integer.BYTES));
+            case "numgen" -> generate(step.number(NFTA_NG_DREG), Field.RANDOM);
             case "bitwise" -> bitwise(step);
             case "immediate" -> immediate(step);
             case "cmp" -> compare(step);
-            case "range" -> unknownTest();
+            case "range" -> range(step);
             case "lookup" -> lookup(step);
             case "reject" -> Optional.of(Target.Kind.DROP);
+            case "queue", "synproxy", "target" -> {
+                matches.add(Match.Kind.UNKNOWN);
+                yield Optional.of(Target.Kind.DIVERT);
+            }
             case "masq" -> Optional.of(Target.Kind.SNAT);
             case "dynset" -> Optional.of(Target.Kind.REMEMBER_SOURCE);
             case "nat" ->
@@ -163,8 +187,16 @@ public final class NftDecoder {
         if (register <= NFT_REG_VERDICT) {
             return Optional.of(Target.Kind.OTHER);
         }
-        registers.put(word(register), operand);
+        // No form counts after a statement, and finding one may mean reading a large set.
+        boolean isLate =
+                matches.contains(Match.Kind.STATEMENT) || matches.contains(Match.Kind.UNKNOWN);
+        registers.put(word(register), isLate ? operand.unclassified() : operand);
         return Optional.empty();
+    }
+
+    private Optional<Target> generate(int register, Field field) {
+        hasGenerated = true;
+        return load(register, NftOperand.of(field, Integer.BYTES));
     }
 
     private Optional<Target> meta(NftExpression step) {
@@ -205,44 +237,80 @@ public final class NftDecoder {
         if (value.length == sets.addressLength()) {
             constantAddress = Optional.of(AddressSpan.of(value));
         }
-        return load(register, NftOperand.UNKNOWN);
+        return generate(register, Field.OTHER);
     }
 
     private Optional<Target> compare(NftExpression step) {
         int operator = step.number(NFTA_CMP_OP);
-        if (operator != NFT_CMP_EQ && operator != NFT_CMP_NEQ) {
-            return unknownTest();
-        }
         NftOperand operand = operand(step.number(NFTA_CMP_SREG));
         byte[] value = step.bytes(NFTA_CMP_DATA);
-        matches.addAll(operand.compare(operator == NFT_CMP_EQ, value, sets.addressLength()));
-        registers.clear();
+        List<Match> forms =
+                operator == NFT_CMP_EQ || operator == NFT_CMP_NEQ
+                        ? operand.compare(operator == NFT_CMP_EQ, value, sets.addressLength())
+                        : List.of(unknownMatch(registers.values()));
+        for (Match form : forms) {
+            matches.add(operand.test(form, one -> Optional.of(holds(one, operator, value))));
+        }
+        endTest();
         return Optional.empty();
     }
 
-    private Optional<Target> unknownTest() {
-        matches.add(unknownMatch(registers.values()));
-        registers.clear();
+    private static boolean holds(byte[] register, int operator, byte[] value) {
+        int order = Arrays.compareUnsigned(Arrays.copyOf(register, value.length), value);
+        return switch (operator) {
+            case NFT_CMP_EQ -> order == 0;
+            case NFT_CMP_NEQ -> order != 0;
+            case LESS -> order < 0;
+            case LESS_OR_EQUAL -> order <= 0;
+            case GREATER -> order > 0;
+            default -> order >= 0;
+        };
+    }
+
+    private Optional<Target> range(NftExpression step) {
+        Match form = unknownMatch(registers.values());
+        NftOperand operand = operand(step.number(RANGE_SREG));
+        matches.add(operand.test(form, one -> Optional.of(isInRange(step, one))));
+        endTest();
         return Optional.empty();
+    }
+
+    private static boolean isInRange(NftExpression step, byte[] value) {
+        boolean isInside =
+                Arrays.compareUnsigned(value, step.bytes(NftExpression.RANGE_FROM)) >= 0
+                        && Arrays.compareUnsigned(value, step.bytes(NftExpression.RANGE_TO)) <= 0;
+        return isInside == (step.number(RANGE_OP) == NFT_CMP_EQ);
+    }
+
+    private void endTest() {
+        registers.forEach((word, operand) -> tested.put(word, operand.unclassified()));
+        registers.clear();
     }
 
     private Optional<Target> lookup(NftExpression step) {
-        List<NftOperand> key =
-                List.copyOf(registers.tailMap(word(step.number(NFTA_LOOKUP_SREG)), true).values());
-        registers.clear();
+        int register = step.number(NFTA_LOOKUP_SREG);
+        List<NftOperand> key = List.copyOf(registers.tailMap(word(register), true).values());
+        NftOperand first = operand(register);
+        String set = step.set();
+        endTest();
         int result = step.number(NFTA_LOOKUP_DREG);
         if (result == NFT_REG_VERDICT) {
-            return Optional.of(verdictMap(key, step.set()));
+            Function<byte[], Optional<Target>> verdicts =
+                    first.content().andThen(one -> sets.verdictFor(set, one));
+            return Optional.of(new Target.VerdictMap(first.origin(), verdicts, mapForm(key, set)));
         }
+        int flags = step.numbers().getOrDefault(NFTA_LOOKUP_FLAGS, 0);
+        boolean isNegated = (flags & NFT_LOOKUP_F_INV) != 0;
+        Function<byte[], Optional<Boolean>> holds =
+                one -> sets.find(set, one).map(found -> found.isEmpty() == isNegated);
         if (result != NftExpression.ABSENT) {
             // A map that has no entry for the key ends the rule; one for random numbers has all.
             if (!fields(key).equals(List.of(Field.RANDOM))) {
-                matches.add(unknownMatch(key));
+                matches.add(first.test(unknownMatch(key), holds));
             }
             return load(result, NftOperand.UNKNOWN);
         }
-        int flags = step.numbers().getOrDefault(NFTA_LOOKUP_FLAGS, 0);
-        matches.add(membership(key, step.set(), (flags & NFT_LOOKUP_F_INV) != 0));
+        matches.add(first.test(membership(key, set, isNegated), holds));
         return Optional.empty();
     }
 
@@ -250,7 +318,7 @@ public final class NftDecoder {
         return key.stream().map(one -> one.isWhole() ? one.field() : Field.OTHER).toList();
     }
 
-    private Target verdictMap(List<NftOperand> key, String map) {
+    private Target mapForm(List<NftOperand> key, String map) {
         List<Field> fields = fields(key);
         if (fields.equals(SERVICE_KEY)) {
             return sets.serviceMap(map);
@@ -259,7 +327,9 @@ public final class NftDecoder {
             return new Target.RandomMap(sets.verdicts(map));
         }
         if (fields.size() == 1 && BRANCHING.contains(fields.getFirst())) {
-            branches = branchesOf(key.getFirst(), map).orElse(null);
+            return branchesOf(key.getFirst(), map)
+                    .<Target>map(Target.Branches::new)
+                    .orElse(Target.Kind.OTHER);
         }
         return fields.equals(PORT_KEY) ? Target.Kind.PORT_MAP : Target.Kind.OTHER;
     }
@@ -296,7 +366,7 @@ public final class NftDecoder {
     private static Match devices(List<Branch> elements, boolean isNegated) {
         List<Match.Device> members = new ArrayList<>();
         for (Branch element : elements) {
-            if (!(element.matches.getFirst() instanceof Match.Device device)) {
+            if (!(element.matches().getFirst() instanceof Match.Device device)) {
                 return Match.Kind.OTHER;
             }
             members.add(device);
@@ -313,7 +383,8 @@ public final class NftDecoder {
     }
 
     private NftOperand operand(int register) {
-        return registers.getOrDefault(word(register), NftOperand.UNKNOWN);
+        int word = word(register);
+        return registers.getOrDefault(word, tested.getOrDefault(word, NftOperand.UNKNOWN));
     }
 
     /** The same memory is addressed in 128-bit and in 32-bit registers. */

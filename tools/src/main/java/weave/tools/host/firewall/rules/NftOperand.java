@@ -33,7 +33,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import weave.kernel.netfilter.NftExpression;
 import weave.tools.host.firewall.rules.Match.Side;
 
@@ -41,49 +43,40 @@ import weave.tools.host.firewall.rules.Match.Side;
  * The content of an nftables register, in terms of the packet.
  *
  * @param mask the bits of the field that the register holds; as long as the field
+ * @param origin the field that was loaded, also if {@code field} is {@link Field#OTHER}
+ * @param content computes the register from a value of the origin
  */
-record NftOperand(Field field, byte[] mask) {
+record NftOperand(Field field, byte[] mask, Field origin, Function<byte[], byte[]> content) {
     private static final int IPV4_SOURCE_OFFSET = 12;
     private static final int IPV6_SOURCE_OFFSET = 8;
+    private static final int IPV6_NEXT_HEADER_OFFSET = 6;
     private static final int PORT_BYTES = 2;
+    private static final int ICMP_HEADER_BYTES = 4;
     private static final int NAME_BYTES = 16;
+    private static final int NFT_META_PROTOCOL = 1;
 
-    // RTN_LOCAL, the state bit of an invalid packet, and IPS_DST_NAT.
-    private static final int LOCAL_ROUTE = 2;
+    /** NFTA_FIB_F_SADDR and NFTA_FIB_F_IIF: a strict reverse path lookup. */
+    private static final int REVERSE_PATH = 1 | 8;
+
+    // The state bit of an invalid packet, and IPS_DST_NAT.
     private static final int INVALID_STATE = 1;
     private static final int DNAT_STATUS = 0x20;
 
     static final NftOperand UNKNOWN = of(Field.OTHER, Integer.BYTES);
 
-    enum Field {
-        SOURCE,
-        DESTINATION,
-
-        /** nft merges tests of the adjacent IPv4 addresses into one. */
-        BOTH_ADDRESSES,
-
-        PROTOCOL,
-        DESTINATION_PORT,
-        INPUT_NAME,
-        OUTPUT_NAME,
-        INPUT_INDEX,
-        OUTPUT_INDEX,
-        FAMILY,
-        MARK,
-        CONNECTION_MARK,
-        STATE,
-        STATUS,
-        CONNECTION_TUPLE,
-        SOURCE_TYPE,
-        DESTINATION_TYPE,
-        RANDOM,
-        OTHER
-    }
-
     static NftOperand of(Field field, int length) {
         byte[] mask = new byte[length];
         Arrays.fill(mask, (byte) -1);
-        return new NftOperand(field, mask);
+        return new NftOperand(field, mask, field, value -> Arrays.copyOf(value, length));
+    }
+
+    /** The same content, whose tests have the form {@link Match.Kind#OTHER}. */
+    NftOperand unclassified() {
+        return UNKNOWN.from(origin, content);
+    }
+
+    private NftOperand from(Field loaded, Function<byte[], byte[]> computed) {
+        return new NftOperand(field, mask, loaded, computed);
     }
 
     /** For a prefix of whole bytes, nft loads only that part of the address. */
@@ -94,10 +87,17 @@ record NftOperand(Field field, byte[] mask) {
         if (base == NFT_PAYLOAD_TRANSPORT_HEADER && offset == PORT_BYTES && length == PORT_BYTES) {
             return of(Field.DESTINATION_PORT, length);
         }
+        if (base == NFT_PAYLOAD_TRANSPORT_HEADER && offset + length <= ICMP_HEADER_BYTES) {
+            return UNKNOWN.from(
+                    Field.ICMP_HEADER, all -> Arrays.copyOfRange(all, offset, offset + length));
+        }
         int source = sets.isIpv6() ? IPV6_SOURCE_OFFSET : IPV4_SOURCE_OFFSET;
         int size = sets.addressLength();
         if (base != NFT_PAYLOAD_NETWORK_HEADER || length <= 0) {
             return UNKNOWN;
+        }
+        if (sets.isIpv6() && offset == IPV6_NEXT_HEADER_OFFSET && length == 1) {
+            return of(Field.PROTOCOL, length).unclassified();
         }
         if (offset == source && length == 2 * size) {
             return of(Field.BOTH_ADDRESSES, length);
@@ -110,6 +110,7 @@ record NftOperand(Field field, byte[] mask) {
 
     static NftOperand ofMeta(NftExpression load) {
         return switch (load.number(NFTA_META_KEY)) {
+            case NFT_META_PROTOCOL -> of(Field.ETHER_TYPE, Short.BYTES).unclassified();
             case NFT_META_L4PROTO -> of(Field.PROTOCOL, 1);
             case NFT_META_MARK -> of(Field.MARK, Integer.BYTES);
             case NFT_META_NFPROTO -> of(Field.FAMILY, 1);
@@ -139,22 +140,43 @@ record NftOperand(Field field, byte[] mask) {
     }
 
     static NftOperand ofRoute(NftExpression load) {
+        if ((load.number(NFTA_FIB_FLAGS) & REVERSE_PATH) == REVERSE_PATH) {
+            return of(Field.REVERSE_PATH, Integer.BYTES).unclassified();
+        }
         if (load.number(NFTA_FIB_RESULT) != NFT_FIB_RESULT_ADDRTYPE) {
             return UNKNOWN;
         }
         return switch (load.number(NFTA_FIB_FLAGS)) {
             case NFTA_FIB_F_SADDR -> of(Field.SOURCE_TYPE, Integer.BYTES);
-            case NFTA_FIB_F_DADDR -> of(Field.DESTINATION_TYPE, Integer.BYTES);
+            // Only the form of its tests is known, not its content.
+            case NFTA_FIB_F_DADDR ->
+                    of(Field.DESTINATION_TYPE, Integer.BYTES).from(Field.OTHER, UNKNOWN.content);
             default -> UNKNOWN;
         };
     }
 
-    /** The result of a {@code bitwise} expression; known only if that is a plain mask. */
+    /** The result of a {@code bitwise} expression; classified only if that is a plain mask. */
     NftOperand masked(byte[] and, byte[] xor) {
+        Field loaded = and.length > 0 && xor.length == and.length ? origin : Field.OTHER;
+        Function<byte[], byte[]> result = content.andThen(value -> bitwise(value, and, xor));
         if (!isWhole() || and.length != mask.length || !isZero(xor)) {
-            return showsTranslation() ? of(Field.CONNECTION_TUPLE, Integer.BYTES) : UNKNOWN;
+            return of(showsTranslation() ? Field.CONNECTION_TUPLE : Field.OTHER, Integer.BYTES)
+                    .from(loaded, result);
         }
-        return new NftOperand(field, and);
+        return new NftOperand(field, and, loaded, result);
+    }
+
+    private static byte[] bitwise(byte[] value, byte[] and, byte[] xor) {
+        byte[] result = Arrays.copyOf(value, and.length);
+        for (int i = 0; i < result.length; i++) {
+            result[i] = (byte) ((result[i] & and[i]) ^ xor[i]);
+        }
+        return result;
+    }
+
+    /** A test of the register. */
+    Match test(Match form, Function<byte[], Optional<Boolean>> holds) {
+        return new Match.Comparison(origin, content.andThen(holds), form);
     }
 
     boolean showsTranslation() {
@@ -188,18 +210,18 @@ record NftOperand(Field field, byte[] mask) {
                     case INPUT_INDEX -> index(Side.SOURCE, isEqual, value);
                     case OUTPUT_INDEX -> index(Side.DESTINATION, isEqual, value);
                     case MARK -> mark(isEqual, value);
-                    case PROTOCOL -> kind(isEqual, Match.Kind.PROTOCOL);
-                    case DESTINATION_PORT -> kind(isEqual, Match.Kind.DESTINATION_PORT);
-                    case SOURCE_TYPE -> kind(isLocal(isEqual, value), Match.Kind.LOCAL_SOURCE);
+                    case PROTOCOL -> Match.Kind.PROTOCOL.orOther(isEqual);
+                    case DESTINATION_PORT -> Match.Kind.DESTINATION_PORT.orOther(isEqual);
+                    case SOURCE_TYPE -> Match.Kind.LOCAL_SOURCE.orOther(isLocal(isEqual, value));
                     case DESTINATION_TYPE ->
-                            kind(isLocal(isEqual, value), Match.Kind.LOCAL_DESTINATION);
-                    case STATE -> kind(isInvalid(isEqual, value), Match.Kind.INVALID);
+                            Match.Kind.LOCAL_DESTINATION.orOther(isLocal(isEqual, value));
+                    case STATE -> Match.Kind.INVALID.orOther(isInvalid(isEqual, value));
                     case STATUS ->
                             tests(DNAT_STATUS, isEqual, value)
                                     ? Match.Kind.TRANSLATED
                                     : Match.Kind.CONNECTION_TUPLE;
                     case CONNECTION_TUPLE -> Match.Kind.CONNECTION_TUPLE;
-                    case BOTH_ADDRESSES, FAMILY, CONNECTION_MARK, RANDOM, OTHER -> Match.Kind.OTHER;
+                    default -> Match.Kind.OTHER;
                 });
     }
 
@@ -245,7 +267,7 @@ record NftOperand(Field field, byte[] mask) {
     }
 
     private boolean isLocal(boolean isEqual, byte[] value) {
-        return isEqual && isWhole() && is(value, LOCAL_ROUTE);
+        return isEqual && isWhole() && is(value, Field.RTN_LOCAL);
     }
 
     private boolean isInvalid(boolean isEqual, byte[] value) {
@@ -257,11 +279,7 @@ record NftOperand(Field field, byte[] mask) {
         return is(mask, flag) && !isEqual && isZero(value);
     }
 
-    private static Match kind(boolean isOfKind, Match.Kind kind) {
-        return isOfKind ? kind : Match.Kind.OTHER;
-    }
-
-    private static boolean is(byte[] value, int number) {
+    static boolean is(byte[] value, int number) {
         return number(value).equals(OptionalInt.of(number));
     }
 

@@ -24,6 +24,11 @@ public final class NftSets {
     private static final int IPV4_BYTES = 4;
     private static final int IPV6_BYTES = 16;
 
+    /** Where one interval ends and the next begins, the end comes first. */
+    private static final Comparator<NftElement> KEY_ORDER =
+            Comparator.comparing(NftElement::key, Arrays::compareUnsigned)
+                    .thenComparing(one -> !one.isIntervalEnd());
+
     private final Function<String, List<NftElement>> source;
     private final Function<String, NftSetKind> kinds;
     private final int addressLength;
@@ -75,11 +80,7 @@ public final class NftSets {
         if (kind == NftSetKind.KEYS) {
             return Optional.of(elements.stream().map(one -> AddressSpan.of(one.key())).toList());
         }
-        // Where one interval ends and the next begins, the end comes first.
-        List<NftElement> sorted = new ArrayList<>(elements);
-        sorted.sort(
-                Comparator.comparing(NftElement::key, Arrays::compareUnsigned)
-                        .thenComparing(one -> !one.isIntervalEnd()));
+        List<NftElement> sorted = elements.stream().sorted(KEY_ORDER).toList();
         AddressSpan all = AddressSpan.of(new byte[addressLength], 0);
         List<AddressSpan> spans = new ArrayList<>();
         for (int i = 0; i < sorted.size(); i++) {
@@ -96,6 +97,28 @@ public final class NftSets {
 
     private static BigInteger number(NftElement element) {
         return new BigInteger(1, element.key());
+    }
+
+    /** The element for a key, or none. Empty if the set's keys have several fields. */
+    Optional<List<NftElement>> find(String set, byte[] key) {
+        List<NftElement> elements = source.apply(set);
+        if (elements.stream().anyMatch(one -> one.key().length != key.length || one.isRange())) {
+            return Optional.empty();
+        }
+        boolean hasIntervals = elements.stream().anyMatch(NftElement::isIntervalEnd);
+        Predicate<NftElement> holdsKey =
+                one -> hasIntervals ? !one.isIntervalEnd() : Arrays.equals(one.key(), key);
+        Optional<NftElement> floor =
+                elements.stream()
+                        .filter(one -> Arrays.compareUnsigned(one.key(), key) <= 0)
+                        .max(KEY_ORDER);
+        return Optional.of(floor.filter(holdsKey).stream().toList());
+    }
+
+    /** What a verdict map does for a key; empty if {@link #find} is. */
+    Optional<Target> verdictFor(String map, byte[] key) {
+        return find(map, key)
+                .map(found -> found.isEmpty() ? Target.Kind.OTHER : verdict(found.getFirst()));
     }
 
     /** Whether every key begins with the same address twice. */

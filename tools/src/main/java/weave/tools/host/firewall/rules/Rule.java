@@ -5,8 +5,7 @@ import java.util.Optional;
 import weave.tools.host.firewall.rules.Match.Side;
 
 /**
- * A rule of iptables or nftables. If it was understood only in part, the matches are those before
- * that part and the target is {@link Target.Kind#OTHER}.
+ * A rule of iptables or nftables. A part that was not understood is a {@link Match.Kind#UNKNOWN}.
  *
  * @param matches in the order in which the kernel evaluates them
  * @param comment of an iptables rule; otherwise empty

@@ -2,9 +2,15 @@ package weave.tools.host.firewall.rules;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** What a rule does with a packet that matches. */
 public sealed interface Target {
+    /** Whether it is a return or a goto. */
+    default boolean leavesChain() {
+        return this == Kind.RETURN || (this instanceof Jump jump && !jump.returns());
+    }
+
     /**
      * @param returns false for a goto
      */
@@ -19,6 +25,20 @@ public sealed interface Target {
      * @param address empty if it is not a constant
      */
     record Dnat(Optional<AddressSpan> address) implements Target {}
+
+    /**
+     * Any verdict map.
+     *
+     * @param verdicts returns the target for a value of the field; empty if that is unknown
+     * @param form what is known of the map without a packet to look up
+     */
+    record VerdictMap(Field key, Function<byte[], Optional<Target>> verdicts, Target form)
+            implements Target {}
+
+    /** A verdict map that amounts to one rule per element. */
+    record Branches(List<Branch> branches) implements Target {}
+
+    record Branch(List<Match> matches, Target target) {}
 
     /** A verdict map whose key is the destination address, protocol and port. */
     record ServiceMap(List<Service> services) implements Target {}
@@ -48,7 +68,10 @@ public sealed interface Target {
         /** Copies bits between the packet's mark and the connection's. */
         COPY_MARK,
 
-        /** Anything else: a rule that logs, queues or only counts, or was not understood. */
+        /** May take the packet out of the chain, as a queue does. */
+        DIVERT,
+
+        /** Anything else: a rule that logs or only counts, or was not understood. */
         OTHER
     }
 }
