@@ -1,13 +1,9 @@
 package weave.tools.firewalls;
 
 import static weave.linux.netlink.NetfilterConstants.NFPROTO_INET;
-import static weave.linux.netlink.NetfilterConstants.NF_INET_FORWARD;
-import static weave.linux.netlink.NetfilterConstants.NF_INET_LOCAL_IN;
-import static weave.linux.netlink.NetfilterConstants.NF_INET_LOCAL_OUT;
-import static weave.linux.netlink.NetfilterConstants.NF_INET_PRE_ROUTING;
+import static weave.tools.host.firewall.SavedRules.BUILT_IN_CHAINS;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import weave.kernel.netfilter.BaseChain;
 import weave.tools.firewalls.Ipv6Need.Accept;
@@ -19,14 +15,6 @@ import weave.tools.support.ShellWord;
 
 /** A netfilter table that IPv6 packets pass. A packet must pass every table. */
 sealed interface Ipv6Table {
-    /** The base chains of iptables, by hook. */
-    Map<Integer, String> HOOKS =
-            Map.of(
-                    NF_INET_PRE_ROUTING, "PREROUTING",
-                    NF_INET_LOCAL_IN, "INPUT",
-                    NF_INET_FORWARD, "FORWARD",
-                    NF_INET_LOCAL_OUT, "OUTPUT");
-
     /**
      * @param chain the one that drops a packet
      * @param remedyChain the one at whose top an accepting rule takes effect
@@ -57,7 +45,7 @@ sealed interface Ipv6Table {
         @Override
         public List<Drop> drops(String hook, Packet packet) {
             return chains.stream()
-                    .filter(base -> hook.equals(HOOKS.get(base.hook())))
+                    .filter(base -> hook.equals(BUILT_IN_CHAINS.get(base.hook())))
                     .flatMap(base ->
                             rules
                                     .verdict(base.name(), base.drops(), packet)
@@ -108,7 +96,7 @@ sealed interface Ipv6Table {
 
         /** ufw and firewalld have findings with their own commands. */
         private boolean isReportedElsewhere(String chain) {
-            boolean isOfUfw = chain.startsWith("ufw") || HOOKS.containsValue(chain);
+            boolean isOfUfw = chain.startsWith("ufw") || BUILT_IN_CHAINS.containsValue(chain);
             return (isOfUfw && rules.chains().contains("ufw6-before-input"))
                     || ActiveFirewalls.FIREWALLD_CHAINS.stream().anyMatch(rules.chains()::contains);
         }

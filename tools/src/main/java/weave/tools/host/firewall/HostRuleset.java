@@ -3,11 +3,7 @@ package weave.tools.host.firewall;
 import static weave.linux.netlink.NetfilterConstants.NFPROTO_INET;
 import static weave.linux.netlink.NetfilterConstants.NFPROTO_IPV4;
 import static weave.linux.netlink.NetfilterConstants.NFPROTO_IPV6;
-import static weave.linux.netlink.NetfilterConstants.NF_INET_FORWARD;
-import static weave.linux.netlink.NetfilterConstants.NF_INET_LOCAL_IN;
-import static weave.linux.netlink.NetfilterConstants.NF_INET_LOCAL_OUT;
-import static weave.linux.netlink.NetfilterConstants.NF_INET_POST_ROUTING;
-import static weave.linux.netlink.NetfilterConstants.NF_INET_PRE_ROUTING;
+import static weave.tools.host.firewall.SavedRules.BUILT_IN_CHAINS;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,13 +31,6 @@ final class HostRuleset implements AutoCloseable {
     private static final String NAT = "nat";
     private static final Set<String> IPTABLES_TABLES =
             Set.of("filter", NAT, "mangle", "raw", "security");
-    private static final Map<Integer, String> IPTABLES_CHAINS =
-            Map.of(
-                    NF_INET_PRE_ROUTING, "PREROUTING",
-                    NF_INET_LOCAL_IN, "INPUT",
-                    NF_INET_FORWARD, "FORWARD",
-                    NF_INET_LOCAL_OUT, "OUTPUT",
-                    NF_INET_POST_ROUTING, "POSTROUTING");
 
     private final boolean isIpv6;
     private final HostFacts facts;
@@ -191,7 +180,7 @@ final class HostRuleset implements AutoCloseable {
             boolean isIptables =
                     family != NFPROTO_INET
                             && IPTABLES_TABLES.contains(base.table())
-                            && base.name().equals(IPTABLES_CHAINS.get(base.hook()))
+                            && base.name().equals(BUILT_IN_CHAINS.get(base.hook()))
                             && (Commands.exist(program("nft")) || Commands.exist("iptables"));
             String program = isIptables ? program("nft") : "";
             Table table =
@@ -218,12 +207,12 @@ final class HostRuleset implements AutoCloseable {
     }
 
     private void addLegacy(Predicate<EntryChain> isRelevant) {
-        List<Integer> hooks = IPTABLES_CHAINS.keySet().stream().sorted().toList();
+        List<Integer> hooks = BUILT_IN_CHAINS.keySet().stream().sorted().toList();
         for (String name : isIpv6 ? Iptables.legacyTablesOfIpv6() : Iptables.legacyTables()) {
             Table table = new Table(family(), name, program("legacy"));
             boolean isNat = name.equals(NAT);
             for (int hook : hooks) {
-                String chain = IPTABLES_CHAINS.get(hook);
+                String chain = BUILT_IN_CHAINS.get(hook);
                 if (!isRelevant.test(new EntryChain(chain, hook, isNat, false))) {
                     continue;
                 }

@@ -1,5 +1,11 @@
 package weave.tools.host.firewall;
 
+import static weave.linux.netlink.NetfilterConstants.NF_INET_FORWARD;
+import static weave.linux.netlink.NetfilterConstants.NF_INET_LOCAL_IN;
+import static weave.linux.netlink.NetfilterConstants.NF_INET_LOCAL_OUT;
+import static weave.linux.netlink.NetfilterConstants.NF_INET_POST_ROUTING;
+import static weave.linux.netlink.NetfilterConstants.NF_INET_PRE_ROUTING;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -23,6 +29,15 @@ import java.util.Set;
  * WEAVE}.
  */
 public final class SavedRules {
+    /** The base chains of iptables, by hook. */
+    public static final Map<Integer, String> BUILT_IN_CHAINS =
+            Map.of(
+                    NF_INET_PRE_ROUTING, "PREROUTING",
+                    NF_INET_LOCAL_IN, "INPUT",
+                    NF_INET_FORWARD, "FORWARD",
+                    NF_INET_LOCAL_OUT, "OUTPUT",
+                    NF_INET_POST_ROUTING, "POSTROUTING");
+
     private static final String RULE = "-A ";
     private static final String POLICY = "-P ";
     private static final String NEW_CHAIN = "-N ";
