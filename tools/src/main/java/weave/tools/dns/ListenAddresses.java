@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
-import weave.kernel.link.LinkAddress;
 import weave.tools.host.ContainerNetworks;
 import weave.tools.host.monitor.HostSnapshot;
 import weave.tools.host.monitor.HostState;
@@ -26,10 +25,7 @@ record ListenAddresses(
     public List<InetAddress> get() {
         HostSnapshot now = host.snapshot();
         Stream<InetAddress> ofBridges =
-                bridges.stream()
-                        .flatMap(name -> now.link(name).stream())
-                        .flatMap(link -> now.addressesOf(link).stream())
-                        .map(LinkAddress::address);
+                bridges.stream().flatMap(name -> now.routableAddresses(name).stream());
         return Stream.concat(ofBridges, forAllowedClients(now))
                 .filter(address -> !address.isLinkLocalAddress() && !address.isLoopbackAddress())
                 .distinct()

@@ -130,7 +130,7 @@ public final class Ipv6FirewallService implements Service {
     }
 
     private static List<InetAddress> ipv6Addresses(HostSnapshot now, String link) {
-        return NeededTraffic.addresses(now, link).stream()
+        return now.routableAddresses(link).stream()
                 .filter(address -> IpFamily.of(address) == IpFamily.IPV6)
                 .toList();
     }

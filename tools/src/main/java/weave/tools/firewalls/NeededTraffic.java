@@ -59,7 +59,7 @@ record NeededTraffic(
                         new ArrayList<>(),
                         new ArrayList<>(),
                         new ArrayList<>());
-        List<InetAddress> exposed = addresses(now, bridge);
+        List<InetAddress> exposed = now.routableAddresses(bridge);
         if (netfilter.iptables()) {
             InetAddress peer =
                     exposed.stream()
@@ -123,19 +123,12 @@ record NeededTraffic(
     }
 
     private void addDockerDns(String dockerBridge, HostSnapshot now, int port) {
-        for (InetAddress server : addresses(now, dockerBridge)) {
+        for (InetAddress server : now.routableAddresses(dockerBridge)) {
             for (String link : List.of(dockerBridge, "docker_gwbridge")) {
                 if (now.link(link).isPresent() && IpFamily.of(server) == IpFamily.IPV4) {
                     dockerDns.add(Packet.toHost(link, null, server, UDP, port));
                 }
             }
         }
-    }
-
-    static List<InetAddress> addresses(HostSnapshot now, String link) {
-        return now.link(link).map(now::addressesOf).orElse(List.of()).stream()
-                .map(LinkAddress::address)
-                .filter(address -> !address.isLinkLocalAddress())
-                .toList();
     }
 }

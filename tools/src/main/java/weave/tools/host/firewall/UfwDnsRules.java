@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import weave.kernel.link.LinkAddress;
 import weave.tools.host.monitor.HostSnapshot;
 import weave.tools.host.monitor.HostState;
 
@@ -115,9 +114,8 @@ public final class UfwDnsRules {
         HostSnapshot now = host.snapshot();
         List<String> matches = new ArrayList<>(List.of("-i " + bridges.bridge()));
         List<InetAddress> servers =
-                now.link(bridges.dockerBridge()).map(now::addressesOf).orElse(List.of()).stream()
-                        .map(LinkAddress::address)
-                        .filter(one -> IpFamily.of(one) == family && !one.isLinkLocalAddress())
+                now.routableAddresses(bridges.dockerBridge()).stream()
+                        .filter(one -> IpFamily.of(one) == family)
                         .toList();
         for (InetAddress server : servers) {
             bridges.names(now).stream()

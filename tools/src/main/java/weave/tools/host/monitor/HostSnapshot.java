@@ -98,4 +98,12 @@ public final class HostSnapshot {
     public List<LinkAddress> addressesOf(Link link) {
         return byLink.getOrDefault(link.index(), List.of());
     }
+
+    /** The addresses of a link that are not link-local; none if there is no such link. */
+    public List<InetAddress> routableAddresses(String name) {
+        return link(name).map(this::addressesOf).orElse(List.of()).stream()
+                .map(LinkAddress::address)
+                .filter(address -> !address.isLinkLocalAddress())
+                .toList();
+    }
 }
