@@ -16,8 +16,8 @@ import weave.linux.LinuxException;
 final class KernelUplinks implements HostAccess.Uplinks {
     @Override
     public List<UplinkPath> paths(InetAddress peer) {
-        return query((resolver, links) ->
-                resolver.paths(peer, Optional.empty(), DeviceGraph.of(links)));
+        return query(
+                (resolver, links) -> resolver.paths(peer, Optional.empty(), DeviceGraph.of(links)));
     }
 
     @Override

@@ -123,8 +123,7 @@ class ProbeIT {
                 .callOrFail(() -> {
                     try (Socket socket = new Socket()) {
                         socket.connect(
-                                new InetSocketAddress(InetAddress.ofLiteral(address), PORT),
-                                700);
+                                new InetSocketAddress(InetAddress.ofLiteral(address), PORT), 700);
                         return true;
                     } catch (IOException _) {
                         return false;

@@ -58,7 +58,8 @@ final class BigPackets {
     /** Counts a frame for a neighbour if its IP packet exceeds 64 KB. */
     static void count(DatapathWriter out) {
         String done = "big packet counted";
-        out.asm.load32(R2, R6, SkBuff.LEN_OFFSET)
+        out.asm
+                .load32(R2, R6, SkBuff.LEN_OFFSET)
                 .jumpIf(R2, LESS_OR_EQUAL, Ethernet.HEADER_LENGTH + IP_LENGTH_MAX, done)
                 .mov(R1, 0);
         out.count(out.maps.bigTraffic(), R1, DatapathMaps.SENT_FRAMES, done);

@@ -41,7 +41,8 @@ final class MacMoves {
     /** Notes that the address in R9 is at the peer in R8, unless it has a local entry. */
     static void learnUnlessLocal(DatapathWriter out) {
         out.findMac(R9, "new entry");
-        out.asm.load32(R1, R0, DatapathMaps.MAC_KIND)
+        out.asm
+                .load32(R1, R0, DatapathMaps.MAC_KIND)
                 .jumpIf(R1, NOT_EQUAL, DatapathMaps.REMOTE, "learned")
                 .load32(R1, R0, DatapathMaps.MAC_TARGET)
                 .jumpIf(R1, EQUAL, R8, "learned");
@@ -51,7 +52,8 @@ final class MacMoves {
     /** Notes that the address in R9 has moved from this host to the peer in R8, if it has. */
     static void replaceLocal(DatapathWriter out) {
         out.findMac(R9, "not moved away");
-        out.asm.load32(R1, R0, DatapathMaps.MAC_KIND)
+        out.asm
+                .load32(R1, R0, DatapathMaps.MAC_KIND)
                 .jumpIf(R1, EQUAL, DatapathMaps.REMOTE, "not moved away")
                 .jumpIf(R1, NOT_EQUAL, DatapathMaps.LOCAL_BRIDGE, "moved away")
                 .load32(R1, R0, DatapathMaps.MAC_IS_HOSTS)
@@ -67,7 +69,8 @@ final class MacMoves {
     static void deleteIfElsewhere(DatapathWriter out) {
         Label moved = new Label("source moved");
         Label right = new Label("source entry right");
-        out.asm.load32(R2, R6, SkBuff.INGRESS_IFINDEX_OFFSET)
+        out.asm
+                .load32(R2, R6, SkBuff.INGRESS_IFINDEX_OFFSET)
                 .jumpIf(R2, EQUAL, 0, right)
                 .load32(R1, R0, DatapathMaps.MAC_KIND)
                 .jumpIf(R1, EQUAL, DatapathMaps.REMOTE, moved)
@@ -86,7 +89,8 @@ final class MacMoves {
     private static BpfAssembler putRemote(DatapathWriter out) {
         try (StackAllocator.Scope _ = out.stack.scope()) {
             Location entry = out.stack.allocate(DatapathMaps.MAC_ENTRY_LENGTH);
-            out.asm.call(BPF_FUNC_ktime_get_ns)
+            out.asm
+                    .call(BPF_FUNC_ktime_get_ns)
                     .div(R0, NANOS_PER_SECOND)
                     .store(entry.slice(Long.BYTES, Long.BYTES), 0)
                     .store(entry.slice(DatapathMaps.MAC_SECONDS, Integer.BYTES), R0)

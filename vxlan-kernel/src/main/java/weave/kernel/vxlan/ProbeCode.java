@@ -35,7 +35,8 @@ final class ProbeCode {
 
     /** Jumps unless the frame at {@code offset} is a probe. Changes R0 to R5. */
     static void recognise(DatapathWriter out, int offset, String other) {
-        out.asm.mov(R1, R6)
+        out.asm
+                .mov(R1, R6)
                 .mov(R2, offset)
                 .address(R3, out.probe)
                 .mov(R4, ProbeFrame.HEADER_LENGTH)
@@ -53,7 +54,8 @@ final class ProbeCode {
 
     /** After {@link #recognise}: loads the short id of the peer that a request is for. */
     static void loadTarget(DatapathWriter out, Register shortId) {
-        out.asm.load(shortId, out.probe.slice(ProbeFrame.SHORT_ID, Short.BYTES))
+        out.asm
+                .load(shortId, out.probe.slice(ProbeFrame.SHORT_ID, Short.BYTES))
                 .bigEndian16(shortId);
     }
 
@@ -79,10 +81,12 @@ final class ProbeCode {
     static void receive(DatapathWriter out, LifeSign daemon, int keyLength, String other) {
         recognise(out, 0, other);
         loadKind(out, R1);
-        out.asm.jumpIf(R1, EQUAL, ProbeFrame.REQUEST, "probe request")
+        out.asm
+                .jumpIf(R1, EQUAL, ProbeFrame.REQUEST, "probe request")
                 .jumpIf(R1, NOT_EQUAL, ProbeFrame.RESPONSE, "drop");
         record(out);
-        out.asm.label("probe request")
+        out.asm
+                .label("probe request")
                 .loadMapValue(R7, out.maps.host(), 0)
                 .load64(R1, R7, DatapathMaps.HOST_NAME)
                 .bigEndian64(R1)
@@ -92,7 +96,8 @@ final class ProbeCode {
         writeBack(out);
         out.asm.store32(R6, REQUESTER, R8);
         daemon.whileAlive(out.asm, R6, LifeSign.PROBE_RESPONSE);
-        out.asm.load32(R1, R7, DatapathMaps.HOST_STATE)
+        out.asm
+                .load32(R1, R7, DatapathMaps.HOST_STATE)
                 .store(out.probe.slice(ProbeFrame.STATE, 1), R1);
         writeBack(out);
         respond(out, keyLength);
@@ -122,7 +127,8 @@ final class ProbeCode {
     /** The token is written last: user space takes it as the sign of a new response. */
     private static void record(DatapathWriter out) {
         out.element(out.maps.probes(), R8, "drop");
-        out.asm.load(R1, out.probe.slice(ProbeFrame.NAME, Long.BYTES))
+        out.asm
+                .load(R1, out.probe.slice(ProbeFrame.NAME, Long.BYTES))
                 .bigEndian64(R1)
                 .store64(R0, DatapathMaps.PROBE_NAME, R1)
                 .load(R1, out.probe.slice(ProbeFrame.STATE, 1))
@@ -132,7 +138,8 @@ final class ProbeCode {
     }
 
     private static void writeBack(DatapathWriter out) {
-        out.asm.mov(R1, R6)
+        out.asm
+                .mov(R1, R6)
                 .mov(R2, 0)
                 .address(R3, out.probe)
                 .mov(R4, ProbeFrame.HEADER_LENGTH)

@@ -75,7 +75,8 @@ final class RoutingCode {
         try (StackAllocator.Scope _ = out.stack.scope()) {
             Location key = out.stack.allocate(RoutingMaps.KEY_LENGTH);
             Location prefix = key.slice(RoutingMaps.KEY_MAPPED_PREFIX, Integer.BYTES);
-            out.asm.store(key.slice(0, Long.BYTES), R1)
+            out.asm
+                    .store(key.slice(0, Long.BYTES), R1)
                     .store(key.slice(RoutingMaps.KEY_ADDRESS, Long.BYTES), 0)
                     .store(prefix, network32(RoutingMaps.MAPPED_PREFIX))
                     .load32(R1, R7, offset)

@@ -52,7 +52,8 @@ final class TunnelAddresses {
                 .load(R1, remote(out).slice(0, Integer.BYTES))
                 .jumpIf(R0, EQUAL, 0, done);
         readIpv6Key(out, keyLength, refused);
-        out.asm.loadMap(R1, out.maps.senders())
+        out.asm
+                .loadMap(R1, out.maps.senders())
                 .address(R2, remote(out))
                 .call(BPF_FUNC_map_lookup_elem)
                 .jumpIf(R0, EQUAL, 0, refused)
@@ -66,7 +67,8 @@ final class TunnelAddresses {
     }
 
     private static BpfAssembler readKey(DatapathWriter out, int keyLength, int flags) {
-        return out.asm.mov(R1, R6)
+        return out.asm
+                .mov(R1, R6)
                 .address(R2, out.tunnelKey)
                 .mov(R3, keyLength)
                 .mov(R4, flags)
@@ -76,12 +78,14 @@ final class TunnelAddresses {
     /** Jumps if the packet came from this neighbour. R1 is the result of {@link #receive}. */
     static void jumpIfFrom(DatapathWriter out, Register neighbour, String same) {
         Label other = new Label("another neighbour");
-        out.asm.load32(R2, neighbour, DatapathMaps.NEIGHBOUR_IP)
+        out.asm
+                .load32(R2, neighbour, DatapathMaps.NEIGHBOUR_IP)
                 .jumpIf(R1, NOT_EQUAL, R2, other)
                 .jumpIf(R1, NOT_EQUAL, DatapathMaps.OVER_IPV6, same);
         findIpv6(out, neighbour, same);
         for (int at = 0; at < DatapathMaps.IPV6_LENGTH; at += Integer.BYTES) {
-            out.asm.load32(R1, R0, at)
+            out.asm
+                    .load32(R1, R0, at)
                     .load(R2, remote(out).slice(at, Integer.BYTES))
                     .jumpIf(R1, NOT_EQUAL, R2, other);
         }

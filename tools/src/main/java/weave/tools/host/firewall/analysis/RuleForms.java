@@ -32,9 +32,11 @@ final class RuleForms {
         if (!(target instanceof Target.Branches(List<Target.Branch> branches))) {
             return Stream.of(new Rule(forms, target, rule.comment(), rule.text()));
         }
-        return branches.stream().map(branch -> {
-            List<Match> all = Stream.concat(forms.stream(), branch.matches().stream()).toList();
-            return new Rule(all, branch.target(), rule.comment(), rule.text());
-        });
+        return branches.stream()
+                .map(branch -> {
+                    List<Match> all =
+                            Stream.concat(forms.stream(), branch.matches().stream()).toList();
+                    return new Rule(all, branch.target(), rule.comment(), rule.text());
+                });
     }
 }
