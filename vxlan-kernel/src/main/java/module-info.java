@@ -19,6 +19,9 @@ module weave.vxlankernel {
     exports weave.kernel.endpoint to
             weave.tools,
             weave.bench;
+    exports weave.kernel.endpoint.maps to
+            weave.tools,
+            weave.bench;
     exports weave.kernel.route to
             weave.tools;
     exports weave.kernel.tc;

@@ -28,10 +28,10 @@ import weave.core.policy.PolicyCompiler;
 import weave.core.policy.PolicyTables;
 import weave.core.policy.Protocol;
 import weave.core.policy.Workload;
-import weave.kernel.endpoint.Frontend;
 import weave.kernel.endpoint.PolicyEnforcer;
 import weave.kernel.endpoint.PolicyEnforcer.Stage;
-import weave.kernel.endpoint.Sources;
+import weave.kernel.endpoint.maps.Frontend;
+import weave.kernel.endpoint.maps.Sources;
 import weave.linux.bpf.SkBuff;
 
 /**

@@ -3,7 +3,7 @@ package weave.tools.datapath;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
-import weave.kernel.endpoint.PathTraffic;
+import weave.kernel.endpoint.maps.PathTraffic;
 import weave.kernel.vxlan.BypassMode;
 import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.metrics.Samples;

@@ -3,7 +3,7 @@ package weave.tools.datapath;
 import java.util.Optional;
 import java.util.function.Supplier;
 import weave.kernel.endpoint.ConnectionCounts;
-import weave.kernel.endpoint.TablePressure;
+import weave.kernel.endpoint.maps.TablePressure;
 import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.metrics.Samples;
 import weave.tools.support.metrics.Series;

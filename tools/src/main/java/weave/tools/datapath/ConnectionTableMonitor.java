@@ -10,7 +10,7 @@ import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import weave.kernel.endpoint.ConnectionCounts;
-import weave.kernel.endpoint.TablePressure;
+import weave.kernel.endpoint.maps.TablePressure;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.Reasons;
 

@@ -11,7 +11,7 @@ import weave.core.fastdp.KernelDatapath;
 import weave.core.fastdp.VxlanLayout;
 import weave.core.peer.PeerName;
 import weave.kernel.attach.ProgramKeeper;
-import weave.kernel.endpoint.PathTraffic;
+import weave.kernel.endpoint.maps.PathTraffic;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.odp.OdpDatapath;

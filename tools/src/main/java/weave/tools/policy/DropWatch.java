@@ -18,7 +18,7 @@ import weave.core.policy.Protocol;
 import weave.core.policy.Remote;
 import weave.core.policy.Side;
 import weave.core.policy.Workload;
-import weave.kernel.endpoint.Drop;
+import weave.kernel.endpoint.maps.Drop;
 import weave.linux.LinuxException;
 import weave.tools.support.Plural;
 import weave.tools.support.http.EventStream;

@@ -25,7 +25,7 @@ import weave.core.policy.Selector;
 import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
 import weave.kernel.endpoint.Resolvers;
-import weave.kernel.endpoint.Sources;
+import weave.kernel.endpoint.maps.Sources;
 import weave.tools.daemon.findings.Finding;
 
 /** What the sources ask for at one moment, compiled for the local ports. Writes nothing. */

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Node;
 import weave.core.policy.Workload;
-import weave.kernel.endpoint.Sources;
+import weave.kernel.endpoint.maps.Sources;
 import weave.tools.workload.Workload.Interface;
 import weave.tools.workload.Workload.Source;
 import weave.tools.workload.WorkloadSnapshot;

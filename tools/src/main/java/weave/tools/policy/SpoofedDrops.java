@@ -9,7 +9,7 @@ import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import weave.core.policy.Remote;
 import weave.core.policy.Workload;
-import weave.kernel.endpoint.Drop;
+import weave.kernel.endpoint.maps.Drop;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.Plural;

@@ -15,7 +15,7 @@ import weave.core.policy.Node;
 import weave.core.policy.Service;
 import weave.core.policy.Service.Backend;
 import weave.kernel.endpoint.Resolvers;
-import weave.kernel.endpoint.Sources;
+import weave.kernel.endpoint.maps.Sources;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.Reasons;
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import weave.kernel.endpoint.ConnectionCounts;
-import weave.kernel.endpoint.TablePressure;
+import weave.kernel.endpoint.maps.TablePressure;
 import weave.tools.support.log.CapturedLog;
 
 final class ConnectionTableMonitorTest {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import weave.core.policy.Direction;
-import weave.kernel.endpoint.Drop;
+import weave.kernel.endpoint.maps.Drop;
 import weave.linux.LinuxException;
 import weave.tools.policy.DropWatch.Blocked;
 

@@ -34,7 +34,7 @@ import weave.core.policy.Protocol;
 import weave.core.policy.Selector;
 import weave.core.policy.Workload;
 import weave.kernel.endpoint.PolicyEnforcer;
-import weave.kernel.endpoint.Sources;
+import weave.kernel.endpoint.maps.Sources;
 import weave.linux.bpf.SkBuff;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import weave.core.policy.Node;
 import weave.core.policy.Workload;
 import weave.gossip.ipam.Cidr;
-import weave.kernel.endpoint.Sources;
+import weave.kernel.endpoint.maps.Sources;
 import weave.tools.workload.FakeGossip;
 import weave.tools.workload.Workload.Interface;
 import weave.tools.workload.Workload.Source;

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.policy.Direction;
 import weave.core.policy.Workload;
-import weave.kernel.endpoint.Drop;
 import weave.kernel.endpoint.LearnedName;
+import weave.kernel.endpoint.maps.Drop;
 import weave.tools.daemon.findings.Finding;
 
 /** What explain, status, the log and the findings report about tiers and domain names. */

@@ -21,7 +21,7 @@ import weave.core.policy.Service;
 import weave.core.policy.Service.Backend;
 import weave.core.policy.Service.Kind;
 import weave.core.policy.Workload;
-import weave.kernel.endpoint.Sources;
+import weave.kernel.endpoint.maps.Sources;
 import weave.tools.daemon.config.UsageException;
 import weave.tools.daemon.findings.Finding;
 

@@ -3,6 +3,7 @@ package weave.kernel.endpoint;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import weave.kernel.endpoint.maps.Table;
 import weave.kernel.link.Link;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;
@@ -12,7 +13,7 @@ import weave.linux.bpf.BpfProgram;
  * the links' network namespace.
  */
 public final class AttachedPrograms implements AutoCloseable {
-    /** The maps of the release whose programs do not know the {@link PortHandover}. */
+    /** The maps of the release whose programs do not know the {@code PortHandover}. */
     private static final Set<String> FIRST_RELEASE_MAPS =
             Set.of(
                     "wp_drops",
@@ -35,7 +36,7 @@ public final class AttachedPrograms implements AutoCloseable {
     public enum Guard {
         NONE,
 
-        /** Programs that enforce policy but do not follow the {@link PortHandover}. */
+        /** Programs that enforce policy but do not follow the {@code PortHandover}. */
         POLICY_ONLY,
 
         /** Programs that follow it. */

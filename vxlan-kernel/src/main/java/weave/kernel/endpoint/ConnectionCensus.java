@@ -11,6 +11,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import weave.kernel.endpoint.maps.Clock;
+import weave.kernel.endpoint.maps.Connection;
+import weave.kernel.endpoint.maps.ConnectionKey;
 import weave.kernel.link.Link;
 import weave.linux.bpf.BpfMap;
 

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import weave.kernel.endpoint.maps.EndpointMaps;
+import weave.kernel.endpoint.maps.ProgramHook;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.linux.bpf.BpfProgram;

@@ -16,8 +16,12 @@ import weave.core.policy.AddressPrefix;
 import weave.core.policy.DomainPattern;
 import weave.core.policy.DomainTables;
 import weave.core.policy.PolicyTables.Row;
-import weave.kernel.endpoint.DomainLayouts.NameKey;
-import weave.kernel.endpoint.DomainLayouts.PatternMatch;
+import weave.kernel.endpoint.maps.DomainLayouts;
+import weave.kernel.endpoint.maps.DomainLayouts.NameKey;
+import weave.kernel.endpoint.maps.DomainLayouts.PatternMatch;
+import weave.kernel.endpoint.maps.EndpointMaps;
+import weave.kernel.endpoint.maps.MapEntries;
+import weave.kernel.endpoint.maps.Table;
 
 /** The entries of one {@link Epoch} for domain names. */
 final class DomainEpoch {

@@ -9,13 +9,17 @@ import weave.core.policy.PolicyTables;
 import weave.core.policy.PolicyTables.Sides;
 import weave.core.policy.PortSet;
 import weave.core.policy.Protocol;
-import weave.kernel.endpoint.PolicyLayouts.GroupKey;
-import weave.kernel.endpoint.PolicyLayouts.PortsKey;
-import weave.kernel.endpoint.PolicyLayouts.RowKey;
-import weave.kernel.endpoint.PolicyLayouts.Scalar;
-import weave.kernel.endpoint.PolicyLayouts.Subject;
-import weave.kernel.endpoint.PolicyLayouts.SubjectKey;
-import weave.kernel.endpoint.PolicyLayouts.Untranslated;
+import weave.kernel.endpoint.maps.Addresses;
+import weave.kernel.endpoint.maps.EndpointMaps;
+import weave.kernel.endpoint.maps.MapEntries;
+import weave.kernel.endpoint.maps.PolicyLayouts.GroupKey;
+import weave.kernel.endpoint.maps.PolicyLayouts.PortsKey;
+import weave.kernel.endpoint.maps.PolicyLayouts.RowKey;
+import weave.kernel.endpoint.maps.PolicyLayouts.Scalar;
+import weave.kernel.endpoint.maps.PolicyLayouts.Subject;
+import weave.kernel.endpoint.maps.PolicyLayouts.SubjectKey;
+import weave.kernel.endpoint.maps.PolicyLayouts.Untranslated;
+import weave.kernel.endpoint.maps.Table;
 
 /**
  * The entries of one epoch in the kernel's tables: written as a whole, and removed as a whole. It

@@ -14,18 +14,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import weave.core.policy.AddressPrefix;
-import weave.kernel.endpoint.DomainLayouts.Learned;
-import weave.kernel.endpoint.DomainLayouts.NameKey;
-import weave.kernel.endpoint.DomainLayouts.PortState;
-import weave.kernel.endpoint.DomainLayouts.RingEntry;
-import weave.kernel.endpoint.DomainLayouts.RingKey;
-import weave.kernel.endpoint.DomainLayouts.Server;
-import weave.kernel.endpoint.DomainLayouts.SlotKey;
-import weave.kernel.endpoint.PolicyLayouts.Scalar;
+import weave.kernel.endpoint.maps.Addresses;
+import weave.kernel.endpoint.maps.Clock;
+import weave.kernel.endpoint.maps.DomainLayouts.Learned;
+import weave.kernel.endpoint.maps.DomainLayouts.NameKey;
+import weave.kernel.endpoint.maps.DomainLayouts.PortState;
+import weave.kernel.endpoint.maps.DomainLayouts.RingEntry;
+import weave.kernel.endpoint.maps.DomainLayouts.RingKey;
+import weave.kernel.endpoint.maps.DomainLayouts.Server;
+import weave.kernel.endpoint.maps.DomainLayouts.SlotKey;
+import weave.kernel.endpoint.maps.EndpointMaps;
+import weave.kernel.endpoint.maps.MapEntries;
+import weave.kernel.endpoint.maps.PolicyLayouts.Scalar;
+import weave.kernel.endpoint.maps.SourceTable;
+import weave.kernel.endpoint.maps.Table;
+import weave.kernel.endpoint.program.ContainerRing;
 import weave.kernel.link.Links;
 import weave.linux.bpf.BpfMap;
 
-/** The daemon's access to the maps of the {@link DnsSnooper}, while they exist. */
+/** The daemon's access to the maps of the {@code DnsSnooper}, while they exist. */
 final class LearningTables {
     private final EndpointMaps maps;
 

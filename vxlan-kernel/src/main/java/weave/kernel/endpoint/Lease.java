@@ -1,6 +1,10 @@
 package weave.kernel.endpoint;
 
-import weave.kernel.endpoint.PolicyLayouts.Scalar;
+import weave.kernel.endpoint.maps.Clock;
+import weave.kernel.endpoint.maps.EndpointMaps;
+import weave.kernel.endpoint.maps.MapEntries;
+import weave.kernel.endpoint.maps.PolicyLayouts.Scalar;
+import weave.kernel.endpoint.maps.Table;
 
 /**
  * The time until which the endpoint programs trust what only a running daemon keeps current: the

@@ -4,6 +4,13 @@ import static weave.linux.bpf.BpfConstants.BPF_PROG_TYPE_SCHED_CLS;
 
 import java.util.EnumMap;
 import java.util.Map;
+import weave.kernel.endpoint.maps.Clock;
+import weave.kernel.endpoint.maps.ContextOffsets;
+import weave.kernel.endpoint.maps.EndpointMaps;
+import weave.kernel.endpoint.maps.HostIdentity;
+import weave.kernel.endpoint.maps.ProgramHook;
+import weave.kernel.endpoint.maps.Table;
+import weave.kernel.endpoint.program.EndpointProgram;
 import weave.linux.LinuxException;
 import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfProgram;

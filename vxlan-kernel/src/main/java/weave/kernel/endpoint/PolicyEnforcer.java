@@ -14,7 +14,25 @@ import weave.core.policy.PolicyTables;
 import weave.core.policy.PolicyTables.Sides;
 import weave.kernel.attach.ProgramAttacher;
 import weave.kernel.attach.ProgramKeeper;
-import weave.kernel.endpoint.PolicyLayouts.State;
+import weave.kernel.endpoint.maps.AddressRoles;
+import weave.kernel.endpoint.maps.Connection;
+import weave.kernel.endpoint.maps.ContextOffsets;
+import weave.kernel.endpoint.maps.Counters;
+import weave.kernel.endpoint.maps.Drop;
+import weave.kernel.endpoint.maps.EndpointMaps;
+import weave.kernel.endpoint.maps.Frontend;
+import weave.kernel.endpoint.maps.HostIdentity;
+import weave.kernel.endpoint.maps.MacTable;
+import weave.kernel.endpoint.maps.MapEntries;
+import weave.kernel.endpoint.maps.PathTraffic;
+import weave.kernel.endpoint.maps.PolicyLayouts.State;
+import weave.kernel.endpoint.maps.ProgramHook;
+import weave.kernel.endpoint.maps.RuleTable;
+import weave.kernel.endpoint.maps.ServiceTable;
+import weave.kernel.endpoint.maps.SourceTable;
+import weave.kernel.endpoint.maps.Sources;
+import weave.kernel.endpoint.maps.Table;
+import weave.kernel.endpoint.maps.TablePressure;
 import weave.kernel.link.Link;
 import weave.kernel.link.LinkAddress;
 import weave.kernel.link.Links;
@@ -449,7 +467,7 @@ public final class PolicyEnforcer implements AutoCloseable {
         return programs.of(isFromContainer ? ProgramHook.FROM_CONTAINER : ProgramHook.TO_CONTAINER);
     }
 
-    /** The program that a datapath tail-calls to deliver a frame; see {@link PortHandover}. */
+    /** The program that a datapath tail-calls to deliver a frame; see {@code PortHandover}. */
     synchronized BpfProgram pastPort() {
         return programs.of(ProgramHook.PAST_PORT);
     }

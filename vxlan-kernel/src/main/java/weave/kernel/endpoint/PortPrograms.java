@@ -7,6 +7,7 @@ import java.util.Set;
 import weave.kernel.attach.ProgramAttacher;
 import weave.kernel.attach.ProgramKeeper;
 import weave.kernel.attach.ProgramSlot;
+import weave.kernel.endpoint.maps.Table;
 import weave.kernel.link.Link;
 import weave.kernel.tc.Hook;
 import weave.linux.bpf.BpfMap;

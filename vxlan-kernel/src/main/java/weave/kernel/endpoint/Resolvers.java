@@ -4,7 +4,7 @@ import java.util.Set;
 import weave.core.policy.AddressPrefix;
 
 /**
- * The DNS servers whose answers, from port 53, allow addresses for rules with domain names. {@link
+ * The DNS servers whose answers, from port 53, allow addresses for rules with domain names. {@code
  * Sources} must give each an owner, or a container could forge its answers.
  *
  * @param addresses as containers address them, before any NAT

@@ -8,7 +8,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import weave.kernel.endpoint.PolicyLayouts.Scalar;
+import weave.kernel.endpoint.maps.Clock;
+import weave.kernel.endpoint.maps.Connection;
+import weave.kernel.endpoint.maps.ConnectionKey;
+import weave.kernel.endpoint.maps.EndpointMaps;
+import weave.kernel.endpoint.maps.PolicyLayouts.Scalar;
+import weave.kernel.endpoint.maps.Table;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.Field;
 

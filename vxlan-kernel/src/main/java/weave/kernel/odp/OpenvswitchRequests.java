@@ -35,7 +35,7 @@ import static weave.linux.openvswitch.OpenvswitchConstants.OVS_VPORT_VERSION;
 
 import java.util.List;
 import java.util.OptionalInt;
-import weave.kernel.endpoint.PortHandover;
+import weave.kernel.endpoint.maps.PortHandover;
 import weave.kernel.generic.GenericFamily;
 import weave.kernel.netlink.RequestWriter;
 import weave.linux.openvswitch.OvsHeader;

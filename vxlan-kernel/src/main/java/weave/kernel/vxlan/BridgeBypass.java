@@ -33,7 +33,7 @@ public interface BridgeBypass {
     /**
      * Sets the endpoint program for frames that are delivered past a container's port.
      *
-     * @param guard follows the {@link weave.kernel.endpoint.PortHandover}
+     * @param guard follows the {@link weave.kernel.endpoint.maps.PortHandover}
      */
     void guardBy(BpfProgram guard);
 

@@ -7,7 +7,7 @@ import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 
 import java.lang.foreign.Arena;
-import weave.kernel.endpoint.Clock;
+import weave.kernel.endpoint.maps.Clock;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Register;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import weave.kernel.endpoint.Clock;
+import weave.kernel.endpoint.maps.Clock;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfMapDescription;
 

@@ -9,7 +9,7 @@ import static weave.linux.bpf.Register.R3;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import weave.kernel.endpoint.PortHandover;
+import weave.kernel.endpoint.maps.PortHandover;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfConstants;

@@ -12,7 +12,7 @@ import static weave.linux.bpf.Register.R6;
 import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R9;
 
-import weave.kernel.endpoint.PortHandover;
+import weave.kernel.endpoint.maps.PortHandover;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.SkBuff;
 

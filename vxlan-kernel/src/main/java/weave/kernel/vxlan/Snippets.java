@@ -10,7 +10,7 @@ import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 
 import weave.core.fastdp.VxlanLayout;
-import weave.kernel.endpoint.PortHandover;
+import weave.kernel.endpoint.maps.PortHandover;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.Label;

@@ -14,7 +14,7 @@ import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
 import static weave.linux.netlink.TcConstants.TC_ACT_UNSPEC;
 
-import weave.kernel.endpoint.PortHandover;
+import weave.kernel.endpoint.maps.PortHandover;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfMap;

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.PolicyTables;
+import weave.kernel.endpoint.maps.Table;
+import weave.kernel.endpoint.program.ContainerRing;
 import weave.testkit.Privileged;
 
 /** Rules with domain names, in the real programs. */

@@ -28,6 +28,8 @@ import weave.core.policy.Protocol;
 import weave.kernel.endpoint.FlowSample.Client;
 import weave.kernel.endpoint.FlowSample.Target;
 import weave.kernel.endpoint.FlowSample.Totals;
+import weave.kernel.endpoint.maps.Frontend;
+import weave.kernel.endpoint.program.Stages;
 import weave.testkit.Privileged;
 
 /** What the endpoint programs count, by test runs in the kernel. */

@@ -42,6 +42,8 @@ import weave.core.policy.PolicyTables.Row;
 import weave.core.policy.PolicyTables.Sides;
 import weave.core.policy.PortSet;
 import weave.core.policy.Protocol;
+import weave.kernel.endpoint.maps.Drop;
+import weave.kernel.endpoint.program.Stages;
 import weave.linux.LinuxException;
 import weave.linux.bpf.SkBuff;
 import weave.testkit.Privileged;

@@ -27,6 +27,9 @@ import weave.core.policy.PortSet;
 import weave.core.policy.Protocol;
 import weave.core.policy.Selector;
 import weave.core.policy.Workload;
+import weave.kernel.endpoint.maps.Clock;
+import weave.kernel.endpoint.maps.DomainLayouts;
+import weave.kernel.endpoint.maps.Table;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.Field;
 

@@ -20,6 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Protocol;
+import weave.kernel.endpoint.maps.AddressRoles;
+import weave.kernel.endpoint.maps.Frontend;
 import weave.testkit.Privileged;
 
 /** Which connections are held on the bridge because a netfilter rule may apply to them. */

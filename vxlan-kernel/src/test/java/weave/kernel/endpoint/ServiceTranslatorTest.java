@@ -32,6 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.PolicyTables;
 import weave.core.policy.Protocol;
+import weave.kernel.endpoint.maps.Frontend;
+import weave.kernel.endpoint.program.Stages;
 import weave.testkit.Privileged;
 
 /** Service translation at the port, compared byte by byte with packets built from scratch. */

@@ -23,6 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.PolicyTables;
+import weave.kernel.endpoint.maps.Drop;
+import weave.kernel.endpoint.maps.Sources;
 import weave.testkit.Privileged;
 
 /** Which sources a container may use, with and without strict mode. */

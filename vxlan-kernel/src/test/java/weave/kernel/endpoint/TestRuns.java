@@ -2,6 +2,7 @@ package weave.kernel.endpoint;
 
 import java.util.Set;
 import weave.kernel.attach.ProgramKeeper;
+import weave.kernel.endpoint.maps.ContextOffsets;
 import weave.linux.bpf.SkBuff;
 
 /** Loads the endpoint programs so that test runs can say which interface a frame arrived by. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.overlay.OverlayTraffic;
-import weave.kernel.endpoint.PortHandover;
+import weave.kernel.endpoint.maps.PortHandover;
 import weave.linux.bpf.BpfConstants;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfProgram;

@@ -2,7 +2,7 @@ package weave.tools.host.firewall;
 
 import java.util.Map;
 import weave.core.policy.AddressPrefix;
-import weave.kernel.endpoint.AddressRoles;
+import weave.kernel.endpoint.maps.AddressRoles;
 
 /**
  * What the host's netfilter rules allow to bypass them.

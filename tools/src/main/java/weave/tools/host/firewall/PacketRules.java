@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import weave.core.fastdp.EspKernel;
 import weave.core.policy.AddressPrefix;
-import weave.kernel.endpoint.AddressRoles;
+import weave.kernel.endpoint.maps.AddressRoles;
 import weave.kernel.netfilter.BridgeNetfilter;
 import weave.linux.LinuxException;
 import weave.tools.host.firewall.analysis.Conditions;

@@ -13,7 +13,7 @@ import java.util.Set;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Protocol;
 import weave.core.policy.Service.State;
-import weave.kernel.endpoint.Frontend;
+import weave.kernel.endpoint.maps.Frontend;
 import weave.tools.kubernetes.cluster.ClusterService;
 import weave.tools.kubernetes.cluster.ClusterService.Target;
 import weave.tools.kubernetes.cluster.ServiceFrontend;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import weave.kernel.endpoint.Frontend;
+import weave.kernel.endpoint.maps.Frontend;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.report.Report;
 import weave.tools.datapath.EndpointService;

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import weave.core.policy.AddressPrefix;
 import weave.kernel.endpoint.ConnectionCounts;
-import weave.kernel.endpoint.Frontend;
+import weave.kernel.endpoint.maps.Frontend;
 import weave.tools.datapath.EndpointService;
 
 /** The endpoint programs, as {@link ServiceTranslation} uses them. Thread-safe. */

@@ -3,7 +3,7 @@ package weave.tools.host.firewall;
 import java.util.Comparator;
 import java.util.Map;
 import weave.core.policy.AddressPrefix;
-import weave.kernel.endpoint.AddressRoles;
+import weave.kernel.endpoint.maps.AddressRoles;
 
 /** Decides by a verdict's addresses as the endpoint programs do. */
 record Held(Map<AddressPrefix, AddressRoles> table) {

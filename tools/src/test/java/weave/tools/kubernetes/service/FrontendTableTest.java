@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Protocol;
 import weave.gossip.ipam.Cidr;
-import weave.kernel.endpoint.Frontend;
+import weave.kernel.endpoint.maps.Frontend;
 import weave.tools.kubernetes.ServiceObjects;
 import weave.tools.kubernetes.cluster.ClusterService;
 import weave.tools.kubernetes.cluster.EndpointSlice;

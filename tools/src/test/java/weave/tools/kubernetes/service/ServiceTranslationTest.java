@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import weave.core.peer.PeerName;
 import weave.core.policy.AddressPrefix;
 import weave.gossip.ipam.Cidr;
-import weave.kernel.endpoint.Frontend;
+import weave.kernel.endpoint.maps.Frontend;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.host.monitor.HostState;

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import weave.core.policy.AddressPrefix;
-import weave.kernel.endpoint.AddressRoles;
+import weave.kernel.endpoint.maps.AddressRoles;
 
 /**
  * Collects the connections of one family that rules decide about by address. Each condition becomes

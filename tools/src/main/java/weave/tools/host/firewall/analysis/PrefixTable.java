@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import weave.core.policy.AddressPrefix;
-import weave.kernel.endpoint.AddressRoles;
+import weave.kernel.endpoint.maps.AddressRoles;
 
 /** Turns the roles of consecutive addresses into a small table for longest-prefix matching. */
 public final class PrefixTable {
