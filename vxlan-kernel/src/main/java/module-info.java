@@ -31,6 +31,9 @@ module weave.vxlankernel {
     exports weave.kernel.vxlan to
             weave.tools,
             weave.bench;
+    exports weave.kernel.vxlan.device to
+            weave.tools,
+            weave.bench;
     exports weave.kernel.xfrm to
             weave.tools,
             weave.bench;

@@ -10,8 +10,8 @@ import weave.bench.lab.Namespace;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.udp.UdpAddress;
 import weave.kernel.attach.ProgramKeeper;
-import weave.kernel.vxlan.VxlanConfig;
 import weave.kernel.vxlan.VxlanDatapath;
+import weave.kernel.vxlan.device.VxlanConfig;
 
 /**
  * Has our datapath learn addresses as it does in the daemon: each address is a task for the

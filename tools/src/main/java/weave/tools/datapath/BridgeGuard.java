@@ -15,7 +15,7 @@ import weave.kernel.endpoint.AttachedPrograms;
 import weave.kernel.endpoint.PolicyEnforcer;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
-import weave.kernel.vxlan.VxlanNames;
+import weave.kernel.vxlan.device.VxlanNames;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.host.OdpNames;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 import weave.kernel.endpoint.maps.PathTraffic;
-import weave.kernel.vxlan.BypassMode;
+import weave.kernel.vxlan.device.BypassMode;
 import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.metrics.Samples;
 import weave.tools.support.metrics.Series;

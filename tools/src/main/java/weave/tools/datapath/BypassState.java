@@ -4,7 +4,7 @@ import static weave.core.control.ForwardingSnapshot.NONE;
 
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import weave.kernel.vxlan.BypassMode;
+import weave.kernel.vxlan.device.BypassMode;
 import weave.tools.host.firewall.FilterVerdict;
 
 /** The current verdict on the host's netfilter rules, for the daemon's other parts. Any thread. */

@@ -20,7 +20,7 @@ import weave.kernel.endpoint.maps.Frontend;
 import weave.kernel.endpoint.maps.PathTraffic;
 import weave.kernel.endpoint.maps.TablePressure;
 import weave.kernel.link.Link;
-import weave.kernel.vxlan.BridgeBypass;
+import weave.kernel.vxlan.device.BridgeBypass;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.datapath.BridgeGuard.Phase;

@@ -19,7 +19,7 @@ import weave.kernel.endpoint.maps.Frontend;
 import weave.kernel.endpoint.maps.PathTraffic;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
-import weave.kernel.vxlan.BridgeBypass;
+import weave.kernel.vxlan.device.BridgeBypass;
 import weave.linux.LinuxException;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.findings.Finding;

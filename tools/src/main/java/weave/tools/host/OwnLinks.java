@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import weave.kernel.link.Link;
-import weave.kernel.vxlan.VxlanNames;
+import weave.kernel.vxlan.device.VxlanNames;
 
 /**
  * The links that a daemon has on its host: the bridge, the host's ends of containers' interfaces,

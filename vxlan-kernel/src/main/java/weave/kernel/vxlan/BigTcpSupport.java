@@ -5,6 +5,10 @@ import java.util.stream.Stream;
 import weave.kernel.link.Link;
 import weave.kernel.uplink.LinkOffloads;
 import weave.kernel.uplink.OffloadLimits;
+import weave.kernel.vxlan.device.Devices;
+import weave.kernel.vxlan.maps.DatapathMaps;
+import weave.kernel.vxlan.maps.PeerEntries;
+import weave.kernel.vxlan.program.BigPackets;
 
 /** What the VXLAN datapath tells the owner of the GSO limits. May be read on any thread. */
 public final class BigTcpSupport {

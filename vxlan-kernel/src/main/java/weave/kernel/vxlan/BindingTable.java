@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiPredicate;
+import weave.kernel.vxlan.maps.DatapathMaps;
+import weave.kernel.vxlan.maps.RoutingMaps;
 import weave.linux.bpf.BpfMap;
 
 /** Writes {@link RoutingMaps#bindings}; only entries that change. Used by one thread. */

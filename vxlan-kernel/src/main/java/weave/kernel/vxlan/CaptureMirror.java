@@ -7,6 +7,9 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import weave.kernel.vxlan.device.Devices;
+import weave.kernel.vxlan.maps.DatapathMaps;
+import weave.kernel.vxlan.maps.RoutingMaps;
 import weave.linux.bpf.BpfMap;
 
 /**

@@ -18,6 +18,11 @@ import weave.kernel.link.Addresses;
 import weave.kernel.link.Link;
 import weave.kernel.link.LinkAddress;
 import weave.kernel.link.Links;
+import weave.kernel.vxlan.device.VxlanConfig;
+import weave.kernel.vxlan.maps.KernelTasks;
+import weave.kernel.vxlan.maps.NeighbourLink;
+import weave.kernel.vxlan.maps.PeerEntries;
+import weave.kernel.vxlan.maps.RoutingMaps;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 

@@ -6,6 +6,8 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import weave.kernel.vxlan.maps.DatapathMaps;
+import weave.kernel.vxlan.maps.ProbeFrame;
 import weave.linux.bpf.BpfMap;
 
 /**

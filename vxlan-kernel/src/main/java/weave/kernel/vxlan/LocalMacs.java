@@ -1,6 +1,9 @@
 package weave.kernel.vxlan;
 
 import java.util.Set;
+import weave.kernel.vxlan.device.MacMirror;
+import weave.kernel.vxlan.maps.DatapathMaps;
+import weave.kernel.vxlan.maps.MacEntries;
 
 /** Mirrors the addresses of this host's containers into the VXLAN datapath's map. */
 record LocalMacs(MacEntries macs, MacRoom room) implements MacMirror {

@@ -7,6 +7,9 @@ import java.util.concurrent.TimeUnit;
 import weave.core.peer.PeerName;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
+import weave.kernel.vxlan.maps.DatapathMaps;
+import weave.kernel.vxlan.maps.MacEntries;
+import weave.kernel.vxlan.maps.PeerEntries;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 

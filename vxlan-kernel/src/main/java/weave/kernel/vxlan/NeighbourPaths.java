@@ -6,6 +6,10 @@ import java.util.List;
 import java.util.function.LongPredicate;
 import weave.core.control.ForwardingSnapshot;
 import weave.kernel.vxlan.NeighbourPath.Kind;
+import weave.kernel.vxlan.maps.DatapathMaps;
+import weave.kernel.vxlan.maps.DirectWay;
+import weave.kernel.vxlan.maps.NeighbourEntry;
+import weave.kernel.vxlan.maps.PeerEntries;
 
 /** Publishes the {@link NeighbourPath} of every neighbour that the routes use. */
 public final class NeighbourPaths {

@@ -7,6 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.overlay.OverlayTraffic;
+import weave.kernel.vxlan.maps.DatapathMaps;
+import weave.kernel.vxlan.maps.PeerEntries;
 
 /**
  * Adds up what the kernel has carried to and from each neighbour. The kernel counts by the peers

@@ -72,7 +72,7 @@ final class PathHealth {
         trials = 0;
     }
 
-    /** Whether frames avoid {@link DirectSending} and the {@link SteeringProgram}. */
+    /** Whether frames avoid {@code DirectSending} and the {@code SteeringProgram}. */
     boolean isPlain() {
         return isPlain;
     }

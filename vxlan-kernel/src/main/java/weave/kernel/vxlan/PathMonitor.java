@@ -17,6 +17,11 @@ import weave.core.fastdp.ProbeListener;
 import weave.core.overlay.OverlayTraffic;
 import weave.core.peer.PeerName;
 import weave.kernel.vxlan.PathHealth.Response;
+import weave.kernel.vxlan.device.Refusals;
+import weave.kernel.vxlan.maps.DatapathMaps;
+import weave.kernel.vxlan.maps.KernelTasks;
+import weave.kernel.vxlan.maps.PeerEntries;
+import weave.kernel.vxlan.maps.ProbeFrame;
 
 /**
  * Probes connected neighbours through the programs that container frames pass, and applies each
@@ -69,7 +74,7 @@ final class PathMonitor {
     private boolean isScheduled;
 
     /**
-     * @param sender sends a frame into the {@link OutboundProgram}, which has run when it returns
+     * @param sender sends a frame into the {@code OutboundProgram}, which has run when it returns
      */
     PathMonitor(
             DatapathMaps maps,

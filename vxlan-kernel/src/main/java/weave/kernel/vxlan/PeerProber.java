@@ -8,6 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.KernelDatapath;
+import weave.kernel.vxlan.maps.DatapathMaps;
+import weave.kernel.vxlan.maps.ProbeFrame;
 
 /**
  * Probes the peers that the daemon has no route to, and finds those whose kernel forwards without a
@@ -38,7 +40,7 @@ final class PeerProber {
     private int token = new SecureRandom().nextInt();
 
     /**
-     * @param sender sends a frame into the {@link OutboundProgram}
+     * @param sender sends a frame into the {@code OutboundProgram}
      */
     PeerProber(DatapathMaps maps, long self, Consumer<byte[]> sender) {
         this.maps = maps;

@@ -5,8 +5,9 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import weave.kernel.vxlan.maps.DatapathMaps;
 
-/** The fields of a {@link ProbeFrame} response that {@link ProbeCode} records. */
+/** The fields of a {@code ProbeFrame} response that {@code ProbeCode} records. */
 record ProbeResponse(int token, int state, long name) {
     /** The last response from this short id; all zero if there was none. */
     static ProbeResponse last(DatapathMaps maps, int shortId) {

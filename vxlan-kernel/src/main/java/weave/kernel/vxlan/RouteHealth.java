@@ -6,6 +6,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import weave.core.fastdp.DirectStatus;
+import weave.kernel.vxlan.maps.AddressPair;
+import weave.kernel.vxlan.maps.RoutingMaps;
+import weave.kernel.vxlan.program.RoutedProbe;
 
 /**
  * Chooses the probes of one direct route, and decides from the responses whether it works. It

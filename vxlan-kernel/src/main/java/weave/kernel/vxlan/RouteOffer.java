@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import weave.core.frame.Ethernet;
+import weave.kernel.vxlan.maps.RoutingMaps;
 
 /**
  * The control message with a host's NIC and container addresses. Its header alone is the

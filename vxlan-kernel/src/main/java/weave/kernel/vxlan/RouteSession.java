@@ -10,6 +10,9 @@ import weave.core.fastdp.DirectChannel;
 import weave.core.fastdp.DirectStatus;
 import weave.core.fastdp.FastControl;
 import weave.core.peer.PeerName;
+import weave.kernel.vxlan.maps.NeighbourLink;
+import weave.kernel.vxlan.maps.RoutingMaps;
+import weave.kernel.vxlan.program.RoutedProbe;
 
 /**
  * Direct routing on one connection: exchanges offers with the neighbour, and keeps the route in the

@@ -12,6 +12,11 @@ import java.util.function.IntUnaryOperator;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.LostPeer;
 import weave.core.fastdp.LostPeer.State;
+import weave.kernel.vxlan.device.Refusals;
+import weave.kernel.vxlan.maps.KernelTasks;
+import weave.kernel.vxlan.maps.LostEntries;
+import weave.kernel.vxlan.maps.PeerEntries;
+import weave.kernel.vxlan.maps.ProbeFrame;
 
 /**
  * Keeps the kernel's entries of peers that forward without their daemon, and goes on probing those

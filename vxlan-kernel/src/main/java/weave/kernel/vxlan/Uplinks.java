@@ -16,11 +16,18 @@ import weave.kernel.link.Link;
 import weave.kernel.uplink.DeviceGraph;
 import weave.kernel.uplink.UplinkPath;
 import weave.kernel.uplink.UplinkResolver;
+import weave.kernel.vxlan.device.Devices;
+import weave.kernel.vxlan.device.Refusals;
+import weave.kernel.vxlan.device.VxlanConfig;
+import weave.kernel.vxlan.maps.DirectWay;
+import weave.kernel.vxlan.maps.NeighbourLink;
+import weave.kernel.vxlan.maps.PeerEntries;
+import weave.kernel.vxlan.maps.SettingsEntry;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 
 /**
- * The links by which VXLAN from and to the neighbours travels. Each of them gets a {@link
+ * The links by which VXLAN from and to the neighbours travels. Each of them gets a {@code
  * SteeringProgram}, which steers packets to the plain VXLAN device. Frames for a neighbour leave
  * directly by its link, where that is allowed. All this only makes things faster: without it,
  * everything goes by the other VXLAN device. Used by one thread.
@@ -206,7 +213,7 @@ final class Uplinks implements AutoCloseable {
                         .orElse(NeighbourLink.NO_ROUTE));
     }
 
-    /** Direct routing skips the IP stack as {@link DirectSending} does, and has no outer header. */
+    /** Direct routing skips the IP stack as {@code DirectSending} does, and has no outer header. */
     private NeighbourLink qualify(Target target, UplinkPath path) {
         NeighbourLink candidate = NeighbourLink.of(path, number(target.ip));
         if (!candidate.isUsable()) {

@@ -6,6 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import weave.kernel.link.Link;
+import weave.kernel.vxlan.device.Devices;
+import weave.kernel.vxlan.device.Refusals;
+import weave.kernel.vxlan.maps.PeerEntries;
 
 /** The VXLAN device of each UDP port in use, which is recreated if deleted. Thread-safe. */
 final class VxlanDevices {

@@ -18,6 +18,6 @@
  * <p>Over an IPv6 underlay, frames always pass vxlan-6784.
  *
  * <p>Frames that user space carries bypass the bridge, too: see {@code TapBypass}. {@link
- * weave.kernel.vxlan.SleeveBypass} runs that part alone.
+ * weave.kernel.vxlan.device.SleeveBypass} runs that part alone.
  */
 package weave.kernel.vxlan;

@@ -4,8 +4,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** Tests that each have a {@link VxlanHost} of their own, whose neighbours the kernel knows. */
-abstract class OnVxlanHost {
-    VxlanHost host;
+public abstract class OnVxlanHost {
+    public VxlanHost host;
 
     @BeforeEach
     void connectHost() throws Exception {

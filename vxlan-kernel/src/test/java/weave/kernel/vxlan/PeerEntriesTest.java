@@ -17,6 +17,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.overlay.OverlayTraffic;
+import weave.kernel.vxlan.device.Refusals;
+import weave.kernel.vxlan.maps.DatapathMaps;
+import weave.kernel.vxlan.maps.KernelTasks;
+import weave.kernel.vxlan.maps.PeerEntries;
 import weave.testkit.Privileged;
 
 /** What the programs would read. */

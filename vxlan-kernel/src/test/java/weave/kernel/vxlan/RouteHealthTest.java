@@ -13,6 +13,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import weave.core.fastdp.DirectStatus;
+import weave.kernel.vxlan.maps.AddressPair;
+import weave.kernel.vxlan.maps.RoutingMaps;
+import weave.kernel.vxlan.program.RoutedProbe;
 
 class RouteHealthTest {
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(150);

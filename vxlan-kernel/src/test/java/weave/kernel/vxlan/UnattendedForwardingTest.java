@@ -29,6 +29,7 @@ import weave.core.fastdp.LostPeer;
 import weave.core.fastdp.VxlanLayout;
 import weave.core.port.TapPort;
 import weave.core.udp.UdpAddress;
+import weave.kernel.vxlan.maps.ProbeFrame;
 import weave.testkit.Await;
 import weave.testkit.Privileged;
 

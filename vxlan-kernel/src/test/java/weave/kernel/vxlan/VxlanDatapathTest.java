@@ -28,6 +28,8 @@ import weave.core.fastdp.FastHeartbeat;
 import weave.core.fastdp.VxlanLayout;
 import weave.core.udp.UdpAddress;
 import weave.kernel.attach.ProgramKeeper;
+import weave.kernel.vxlan.device.VxlanConfig;
+import weave.kernel.vxlan.maps.DatapathMaps;
 import weave.linux.LinuxException;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;

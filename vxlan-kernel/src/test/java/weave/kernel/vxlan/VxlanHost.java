@@ -33,6 +33,10 @@ import weave.core.tuning.Dscp;
 import weave.core.tuning.Tuning;
 import weave.core.udp.UdpAddress;
 import weave.kernel.attach.ProgramKeeper;
+import weave.kernel.vxlan.device.PortProgramName;
+import weave.kernel.vxlan.device.VxlanConfig;
+import weave.kernel.vxlan.maps.ProbeFrame;
+import weave.kernel.vxlan.program.DatapathPrograms;
 import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.Tcx;
 import weave.linux.call.CallState;
@@ -44,25 +48,25 @@ import weave.testkit.OpenPrograms;
  * A host with a bridge, a container on it and a datapath, and a cable to a machine that has the
  * addresses of its two neighbours, where the test sends and receives VXLAN byte by byte.
  */
-final class VxlanHost implements AutoCloseable {
+public final class VxlanHost implements AutoCloseable {
     static final long SELF = 0x02_5E00_5300_02L;
-    static final long LEFT = 0x02_5E00_5300_01L;
-    static final long RIGHT = 0x02_5E00_5300_03L;
+    public static final long LEFT = 0x02_5E00_5300_01L;
+    public static final long RIGHT = 0x02_5E00_5300_03L;
     static final int ID_SELF = 0xBBB;
     static final int ID_LEFT = 0xAAA;
     static final int ID_RIGHT = 0xCCC;
     static final int LEFT_IP = 0xC000_0201;
-    static final int RIGHT_IP = 0xC000_0203;
-    static final int PORT = 6784;
+    public static final int RIGHT_IP = 0xC000_0203;
+    public static final int PORT = 6784;
     static final String BRIDGE = "weave";
-    static final String DEVICE = "vxlan-6784";
+    public static final String DEVICE = "vxlan-6784";
     static final String PLAIN_DEVICE = "vxlan-6784-in";
 
     /** The container's address, and those of containers at the neighbours. */
-    static final long BOX = 0x02_0000_0000_0BL;
+    public static final long BOX = 0x02_0000_0000_0BL;
 
     static final long AT_LEFT = 0x02_0000_0000_01L;
-    static final long AT_RIGHT = 0x02_0000_0000_03L;
+    public static final long AT_RIGHT = 0x02_0000_0000_03L;
 
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final String HOST_ADDRESS = "192.0.2.2";
@@ -73,7 +77,7 @@ final class VxlanHost implements AutoCloseable {
     private static final Set<String> LIFE_SIGNS =
             Set.of("weave_to_tap", "weave_drop", "weave_upcall", "weave_respond", "weave_pass");
 
-    final NetworkNamespace namespace = NetworkNamespace.create("vxlan");
+    public final NetworkNamespace namespace = NetworkNamespace.create("vxlan");
     final NetworkNamespace wire = NetworkNamespace.create("wire");
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(work ->
@@ -96,8 +100,8 @@ final class VxlanHost implements AutoCloseable {
     private final VxlanSender fromLeft;
 
     final DatagramSocket left;
-    final DatagramSocket right;
-    VxlanDatapath datapath;
+    public final DatagramSocket right;
+    public VxlanDatapath datapath;
 
     private final boolean routesDirectly;
     private final boolean hasPassword;
@@ -176,7 +180,7 @@ final class VxlanHost implements AutoCloseable {
     }
 
     /** Opens the datapath, as a daemon does that starts. */
-    void start() throws Exception {
+    public void start() throws Exception {
         call(() -> {
             datapath = open(SELF);
             datapath.bypass(true);
@@ -186,7 +190,7 @@ final class VxlanHost implements AutoCloseable {
     }
 
     /** Both neighbours connected and carrying, and the container known to the bridge. */
-    void connect() throws Exception {
+    public void connect() throws Exception {
         call(() -> {
             datapath.routes(routes().build());
             datapath.neighbour(
@@ -245,7 +249,7 @@ final class VxlanHost implements AutoCloseable {
     }
 
     /** Runs work on the datapath's thread, which is on the host. */
-    <T> T call(Callable<T> work) throws Exception {
+    public <T> T call(Callable<T> work) throws Exception {
         try {
             return thread.submit(work).get();
         } catch (ExecutionException failed) {
@@ -254,7 +258,7 @@ final class VxlanHost implements AutoCloseable {
     }
 
     /** A frame leaves the container. */
-    void sendFromBox(byte[] frame) {
+    public void sendFromBox(byte[] frame) {
         send(box, frame);
     }
 
@@ -331,7 +335,7 @@ final class VxlanHost implements AutoCloseable {
     }
 
     /** The next datagram at a neighbour, other than a probe; empty if none comes within so long. */
-    static byte[] receive(DatagramSocket neighbour, int patienceMillis) throws Exception {
+    public static byte[] receive(DatagramSocket neighbour, int patienceMillis) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMillis);
         byte[] datagram = receiveAny(neighbour, patienceMillis);
         while (isProbe(datagram)) {
@@ -401,7 +405,7 @@ final class VxlanHost implements AutoCloseable {
         return copies;
     }
 
-    static byte[] frame(long destination, long source) {
+    public static byte[] frame(long destination, long source) {
         byte[] frame = new byte[100];
         for (int i = 0; i < 6; i++) {
             frame[i] = (byte) (destination >>> 8 * (5 - i));
@@ -426,9 +430,9 @@ final class VxlanHost implements AutoCloseable {
 
     /**
      * Closes the datapath, as a daemon does that ends; what is in the kernel stays. Returns when
-     * the kernel has emptied the arrays of {@link LifeSign}, which a worker thread does.
+     * the kernel has emptied the arrays of {@code LifeSign}, which a worker thread does.
      */
-    void stop() throws Exception {
+    public void stop() throws Exception {
         List<Integer> closed = new ArrayList<>(OpenPrograms.ids());
         call(() -> {
             datapath.close();

@@ -14,7 +14,7 @@ import weave.core.fastdp.VxlanLayout;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.vxlan.CaptureMirror;
-import weave.kernel.vxlan.VxlanNames;
+import weave.kernel.vxlan.device.VxlanNames;
 import weave.linux.LinuxException;
 import weave.linux.call.CallState;
 import weave.linux.call.Memory;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import weave.core.fastdp.VxlanLayout;
 import weave.kernel.link.Link;
-import weave.kernel.vxlan.VxlanNames;
+import weave.kernel.vxlan.device.VxlanNames;
 import weave.tools.host.OdpNames;
 import weave.tools.host.OwnLinks;
 import weave.tools.host.WeaveBridge;

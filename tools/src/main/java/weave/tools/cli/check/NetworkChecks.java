@@ -15,7 +15,7 @@ import weave.core.fastdp.VxlanLayout;
 import weave.gossip.mesh.PeerSyntax;
 import weave.gossip.mesh.UnderlayRoutes;
 import weave.kernel.link.Links;
-import weave.kernel.vxlan.VxlanNames;
+import weave.kernel.vxlan.device.VxlanNames;
 
 /** Ports, and whether other hosts answer. */
 final class NetworkChecks {
