@@ -59,7 +59,7 @@ class FeatureDependenciesTest {
                         import weave.tools.daemon.config.NodeConfig;
                         import weave.tools.dns.DnsService;
                         import weave.tools.weaved.Node;
-                        import weave.tools.workload.Workload;
+                        import weave.tools.workload.registry.Workload;
                         """);
         Path base =
                 Files.writeString(

@@ -18,7 +18,7 @@ import weave.kernel.uplink.LinkOffloads;
 import weave.kernel.uplink.OffloadLimits;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
-import weave.tools.workload.ContainerEnds;
+import weave.tools.workload.namespace.ContainerEnds;
 
 /**
  * Sets the limits of the datapath's links and of containers' interfaces, once for each link and

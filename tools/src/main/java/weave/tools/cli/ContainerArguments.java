@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import weave.tools.workload.AddressRequest;
+import weave.tools.workload.addressing.AddressRequest;
 
 /** Addresses and, last, the container that they are about. */
 record ContainerArguments(List<String> addresses, String container) {

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import weave.tools.support.http.BareHttp.Reply;
 import weave.tools.support.http.Response;
-import weave.tools.workload.AddressRequest;
+import weave.tools.workload.addressing.AddressRequest;
 
 /** {@code weave detach}. */
 @Command(

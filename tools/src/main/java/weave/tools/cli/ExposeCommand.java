@@ -6,7 +6,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import weave.tools.workload.AddressRequest;
+import weave.tools.workload.addressing.AddressRequest;
 
 /** {@code weave expose}. */
 @Command(

@@ -10,7 +10,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Unmatched;
-import weave.tools.workload.AddressRequest;
+import weave.tools.workload.addressing.AddressRequest;
 
 /**
  * What early releases of Weave Net had, and articles still show: answered with the line that does

@@ -3,7 +3,7 @@ package weave.tools.cli;
 import java.util.List;
 import weave.gossip.ipam.Cidr;
 import weave.tools.support.http.BareHttp.Reply;
-import weave.tools.workload.AddressRequest;
+import weave.tools.workload.addressing.AddressRequest;
 
 /** Addresses that were to be taken away: prints those that were, and says which were not there. */
 final class TakenAway {

@@ -19,12 +19,12 @@ import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.cni.AttachmentManager.Attached;
 import weave.tools.cni.AttachmentManager.Routing;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.Cable;
-import weave.tools.workload.ContainerInterface;
-import weave.tools.workload.ContainerRoute;
-import weave.tools.workload.HostEnds;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.namespace.Cable;
+import weave.tools.workload.namespace.ContainerInterface;
+import weave.tools.workload.namespace.ContainerRoute;
+import weave.tools.workload.namespace.HostEnds;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * The steps of one CNI ADD or netavark setup, under the attachment's lock. If a step fails or the

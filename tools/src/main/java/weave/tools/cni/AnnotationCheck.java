@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.AddressRequest;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AddressRequest;
 
 /**
  * Applies {@code --address-annotations}. A pod's author writes its annotations; addresses from the

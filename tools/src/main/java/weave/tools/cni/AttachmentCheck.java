@@ -7,10 +7,10 @@ import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.link.Namespace;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.ContainerInterface;
-import weave.tools.workload.ContainerRoute;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.namespace.ContainerInterface;
+import weave.tools.workload.namespace.ContainerRoute;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Compares an attachment with the kernel, for CNI CHECK. A difference is a {@link CniException}.

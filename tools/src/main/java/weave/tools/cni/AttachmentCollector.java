@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import weave.linux.LinuxException;
 import weave.tools.cni.AttachmentFiles.Entry;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.AddressesInUse;
-import weave.tools.workload.ProcessNamespaces;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.namespace.AddressesInUse;
+import weave.tools.workload.namespace.ProcessNamespaces;
 
 /**
  * Deletes the attachments that the list of a CNI GC omits. Several runtimes may share a network,

@@ -21,14 +21,14 @@ import weave.kernel.link.Namespace;
 import weave.linux.LinuxException;
 import weave.tools.host.firewall.PublishedPorts;
 import weave.tools.support.KeyedSequencer;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.AttachException;
-import weave.tools.workload.Cable;
-import weave.tools.workload.ContainerRoute;
-import weave.tools.workload.HostEnds;
 import weave.tools.workload.LocalSwitch;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.namespace.Cable;
+import weave.tools.workload.namespace.ContainerRoute;
+import weave.tools.workload.namespace.HostEnds;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Creates and deletes attachments, and reports them to the workload registry. Thread-safe; calls

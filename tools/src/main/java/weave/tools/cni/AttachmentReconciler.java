@@ -13,9 +13,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import weave.kernel.link.Link;
 import weave.tools.host.monitor.HostSnapshot;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.AddressesInUse;
 import weave.tools.workload.PortReconciler;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.namespace.AddressesInUse;
 
 /**
  * Compares the address pool with the kernel, to find containers whose deletion was never reported

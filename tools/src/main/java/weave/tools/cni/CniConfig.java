@@ -17,8 +17,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.Ipv6Mapping;
-import weave.tools.workload.AddressRequest;
-import weave.tools.workload.ContainerRoute;
+import weave.tools.workload.addressing.AddressRequest;
+import weave.tools.workload.namespace.ContainerRoute;
 
 /**
  * The parsed configuration of a CNI ADD. A pod's annotations take precedence over the runtime's

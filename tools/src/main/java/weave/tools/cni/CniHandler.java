@@ -17,9 +17,9 @@ import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Namespace;
 import weave.tools.cni.AttachmentManager.Attached;
 import weave.tools.cni.AttachmentManager.Routing;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.ContainerRoute;
 import weave.tools.workload.Exposures;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.namespace.ContainerRoute;
 
 /**
  * Executes the commands of the CNI specification. Thread-safe.

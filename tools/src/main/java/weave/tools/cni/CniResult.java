@@ -11,8 +11,8 @@ import java.util.Optional;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.VethEnd;
-import weave.tools.workload.Cable;
-import weave.tools.workload.ContainerRoute;
+import weave.tools.workload.namespace.Cable;
+import weave.tools.workload.namespace.ContainerRoute;
 
 /**
  * The result of a CNI ADD.

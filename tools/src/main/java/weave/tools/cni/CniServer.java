@@ -19,11 +19,11 @@ import weave.tools.host.firewall.PublishedPorts;
 import weave.tools.host.monitor.HostState;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
-import weave.tools.workload.AddressPool;
 import weave.tools.workload.Exposures;
 import weave.tools.workload.LocalSwitch;
 import weave.tools.workload.PortReconciler;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Serves the plugins at a unix socket, and reconciles periodically. Only root may connect, because

@@ -23,13 +23,13 @@ import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Threads;
-import weave.tools.workload.AddressPool;
 import weave.tools.workload.Exposures;
 import weave.tools.workload.HostReport;
 import weave.tools.workload.LocalSwitch;
 import weave.tools.workload.PortReconciler;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Serves the CNI and netavark plugins. It is disabled until {@code --setup-cni}, {@code weave

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
-import weave.tools.workload.AddressRequest;
-import weave.tools.workload.AttachException;
+import weave.tools.workload.addressing.AddressRequest;
+import weave.tools.workload.addressing.AttachException;
 
 /**
  * Parses the values that CNI and netavark configurations have in common. An invalid one is a {@link

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
-import weave.tools.workload.AddressRequest;
+import weave.tools.workload.addressing.AddressRequest;
 
 /**
  * The interface that a runtime requests, independent of the plugin protocol.

@@ -15,7 +15,7 @@ import java.util.Map;
 import weave.gossip.ipam.Cidr;
 import weave.tools.support.http.Json;
 import weave.tools.support.http.RefusalException;
-import weave.tools.workload.ContainerRoute;
+import weave.tools.workload.namespace.ContainerRoute;
 
 /**
  * What a delegated IPAM plugin has allocated.

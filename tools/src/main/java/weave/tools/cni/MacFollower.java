@@ -7,8 +7,8 @@ import java.util.List;
 import weave.kernel.link.Namespace;
 import weave.linux.LinuxException;
 import weave.tools.support.task.Threads;
-import weave.tools.workload.ContainerInterface;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.namespace.ContainerInterface;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Rereads a new interface's MAC for a few seconds. A chained plugin such as {@code tuning} may

@@ -22,10 +22,10 @@ import weave.tools.host.firewall.FirewallException;
 import weave.tools.host.firewall.IpFamily;
 import weave.tools.host.firewall.PublishedPorts;
 import weave.tools.support.http.Request;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.AddressRequest;
-import weave.tools.workload.ContainerRoute;
 import weave.tools.workload.Exposures;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AddressRequest;
+import weave.tools.workload.namespace.ContainerRoute;
 
 /**
  * Executes the commands of netavark's plugin API, version 1.0.0. Thread-safe.

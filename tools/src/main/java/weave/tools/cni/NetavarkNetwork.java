@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import weave.gossip.ipam.Cidr;
-import weave.tools.workload.AddressTwins;
-import weave.tools.workload.ContainerRoute;
+import weave.tools.workload.addressing.AddressTwins;
+import weave.tools.workload.namespace.ContainerRoute;
 
 /**
  * A Podman network whose driver is our plugin.

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
 import weave.tools.host.firewall.PublishedPorts.Mapping;
-import weave.tools.workload.AddressRequest;
-import weave.tools.workload.AddressTwins;
+import weave.tools.workload.addressing.AddressRequest;
+import weave.tools.workload.addressing.AddressTwins;
 
 /**
  * The parsed input of netavark's {@code setup}.

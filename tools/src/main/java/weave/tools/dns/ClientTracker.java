@@ -10,11 +10,11 @@ import weave.gossip.dns.server.ClientView;
 import weave.gossip.dns.server.DnsServer;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.support.task.Scheduler;
-import weave.tools.workload.EndpointListener;
-import weave.tools.workload.RuntimeContainer;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadListener;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.EndpointListener;
+import weave.tools.workload.registry.RuntimeContainer;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadListener;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Passes the life cycle of Docker endpoints to {@link ClientViews} and {@link InternalListeners}.

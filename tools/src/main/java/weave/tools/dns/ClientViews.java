@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 import weave.gossip.dns.server.ClientView;
 import weave.gossip.dns.server.ClientView.Access;
 import weave.gossip.ipam.Cidr;
-import weave.tools.workload.RuntimeContainer;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadSnapshot;
+import weave.tools.workload.registry.RuntimeContainer;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadSnapshot;
 
 /**
  * Identifies a DNS client by its source address in the workload registry, and derives the responses

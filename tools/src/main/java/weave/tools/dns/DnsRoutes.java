@@ -15,7 +15,7 @@ import weave.tools.support.http.RefusalException;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
-import weave.tools.workload.Liveness;
+import weave.tools.workload.addressing.Liveness;
 
 /** The routes that register names and show them. They are absent where names are switched off. */
 public final class DnsRoutes {

@@ -42,15 +42,15 @@ import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Threads;
-import weave.tools.workload.AddressTwins;
-import weave.tools.workload.AttachException;
-import weave.tools.workload.DnsListeners;
-import weave.tools.workload.EndpointListener;
 import weave.tools.workload.Exposures;
-import weave.tools.workload.Liveness;
-import weave.tools.workload.LocalDnsServer;
-import weave.tools.workload.NameRegistry;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.addressing.AddressTwins;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.addressing.DnsListeners;
+import weave.tools.workload.addressing.Liveness;
+import weave.tools.workload.addressing.LocalDnsServer;
+import weave.tools.workload.addressing.NameRegistry;
+import weave.tools.workload.registry.EndpointListener;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /** The names of a node, and its DNS server. */
 public final class DnsService implements Service {

@@ -8,8 +8,8 @@ import weave.gossip.dns.DnsName;
 import weave.gossip.dns.NameEntry;
 import weave.gossip.dns.Nameserver;
 import weave.gossip.dns.RecordData;
-import weave.tools.workload.LocalDnsServer;
-import weave.tools.workload.NameRegistry;
+import weave.tools.workload.addressing.LocalDnsServer;
+import weave.tools.workload.addressing.NameRegistry;
 
 /** The mesh's names as the host's work gives and takes them: on the control loop. */
 final class NameserverRegistry implements NameRegistry {

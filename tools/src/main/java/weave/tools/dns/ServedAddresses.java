@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import weave.kernel.link.LinkAddress;
 import weave.tools.host.monitor.HostSnapshot;
 import weave.tools.host.monitor.HostState;
-import weave.tools.workload.DnsListeners;
+import weave.tools.workload.addressing.DnsListeners;
 
 /**
  * Lists the addresses at which the server answers containers.

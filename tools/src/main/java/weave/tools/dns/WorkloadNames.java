@@ -23,12 +23,12 @@ import weave.gossip.dns.Nameserver;
 import weave.gossip.dns.RecordData;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.store.StateStore;
-import weave.tools.workload.Identity;
-import weave.tools.workload.RuntimeContainer;
-import weave.tools.workload.Workload;
-import weave.tools.workload.Workload.Source;
-import weave.tools.workload.WorkloadListener;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.namespace.Identity;
+import weave.tools.workload.registry.RuntimeContainer;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.Workload.Source;
+import weave.tools.workload.registry.WorkloadListener;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Keeps the DNS names of local workloads in step with the registry: a container's qualified host

@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
-import weave.tools.workload.Identity;
-import weave.tools.workload.RuntimeContainer;
-import weave.tools.workload.RuntimeContainer.Endpoint;
+import weave.tools.workload.namespace.Identity;
+import weave.tools.workload.registry.RuntimeContainer;
+import weave.tools.workload.registry.RuntimeContainer.Endpoint;
 
 /** Reads the response to {@code GET /containers/<id>/json}. */
 public final class ContainerParser {

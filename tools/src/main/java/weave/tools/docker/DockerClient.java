@@ -19,8 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import weave.tools.support.http.BareHttp;
 import weave.tools.support.http.HttpAddress;
-import weave.tools.workload.RuntimeContainer;
-import weave.tools.workload.RuntimeContainer.Endpoint;
+import weave.tools.workload.registry.RuntimeContainer;
+import weave.tools.workload.registry.RuntimeContainer.Endpoint;
 
 /**
  * Asks Docker, or Podman's service, which answers like it. Each path begins with the newest version

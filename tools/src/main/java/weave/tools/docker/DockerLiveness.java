@@ -6,8 +6,8 @@ import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import weave.tools.support.task.Threads;
-import weave.tools.workload.Liveness;
-import weave.tools.workload.RuntimeContainer;
+import weave.tools.workload.addressing.Liveness;
+import weave.tools.workload.registry.RuntimeContainer;
 
 /** Docker knows who runs; if it does not answer, nobody has ended. */
 public final class DockerLiveness implements Liveness {

@@ -25,9 +25,9 @@ import weave.tools.support.KeyedSequencer;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
 import weave.tools.support.task.Threads;
-import weave.tools.workload.AddressesInUse;
-import weave.tools.workload.ContainerRuntime;
-import weave.tools.workload.RuntimeContainer;
+import weave.tools.workload.namespace.AddressesInUse;
+import weave.tools.workload.registry.ContainerRuntime;
+import weave.tools.workload.registry.RuntimeContainer;
 
 /**
  * The daemon's one subscription to Docker's events. It compares Docker's list of containers with

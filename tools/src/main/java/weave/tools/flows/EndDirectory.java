@@ -6,7 +6,7 @@ import weave.core.policy.AddressPrefix;
 import weave.core.policy.Protocol;
 import weave.core.policy.Service;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.workload.Workload;
+import weave.tools.workload.registry.Workload;
 
 /**
  * Describes the ends of flows as they are now. Methods are called for each flow, on any thread, and

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import weave.core.policy.AddressPrefix;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.workload.Workload;
+import weave.tools.workload.registry.Workload;
 
 /**
  * Finds who held a port or an address during an interval. The recorder ends an interval whenever

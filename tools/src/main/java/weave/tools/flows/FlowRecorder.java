@@ -23,8 +23,8 @@ import weave.tools.flows.model.FlowQuery;
 import weave.tools.flows.model.Gateways;
 import weave.tools.policy.LearnedNames;
 import weave.tools.policy.PolicyState;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadSnapshot;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadSnapshot;
 
 /**
  * Moves the kernel's flow counts into the history, with the names and policies of that moment.

@@ -15,9 +15,9 @@ import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadListener;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadListener;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Records flows every 5 s and whenever workloads change, and serves them.

@@ -20,10 +20,10 @@ import weave.gossip.ipam.IpamException;
 import weave.gossip.ipam.IpamStatus;
 import weave.gossip.ipam.Ipv6Mapping;
 import weave.gossip.mesh.ControlLoop;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.AttachException;
-import weave.tools.workload.AttachException.Kind;
-import weave.tools.workload.Ipv6Settings;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.addressing.AttachException.Kind;
+import weave.tools.workload.addressing.Ipv6Settings;
 
 /**
  * The mesh's addresses as the host's work has them: asked on the control loop, waited for aside.

@@ -12,7 +12,7 @@ import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.FlagGroup;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.config.UsageException;
-import weave.tools.workload.Ipv6Settings;
+import weave.tools.workload.addressing.Ipv6Settings;
 
 /** The flags about addresses, as they were given; {@code null} if not. */
 public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {

@@ -11,7 +11,7 @@ import weave.gossip.ipam.IpamStatus;
 import weave.gossip.ipam.Ipv6Mapping;
 import weave.tools.daemon.report.FindingLines;
 import weave.tools.daemon.report.ReportSection;
-import weave.tools.workload.Ipv6Settings;
+import weave.tools.workload.addressing.Ipv6Settings;
 
 /**
  * Address management, named and ordered as Weave Net's report has it. What the original does not

@@ -23,7 +23,7 @@ import weave.tools.support.http.RefusalException;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
-import weave.tools.workload.Liveness;
+import weave.tools.workload.addressing.Liveness;
 
 /**
  * The routes that hand out addresses and take them back, in Weave Net's forms. They are absent

@@ -33,12 +33,12 @@ import weave.tools.mesh.IdentityService;
 import weave.tools.mesh.StartPeers;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
-import weave.tools.workload.AddressPool;
 import weave.tools.workload.BridgeInventory;
-import weave.tools.workload.Identity;
-import weave.tools.workload.Ipv6Settings;
-import weave.tools.workload.Liveness;
 import weave.tools.workload.PortReconciler;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.Ipv6Settings;
+import weave.tools.workload.addressing.Liveness;
+import weave.tools.workload.namespace.Identity;
 
 /** The addresses of a node. */
 public final class IpamService implements Service {

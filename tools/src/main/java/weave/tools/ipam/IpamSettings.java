@@ -4,7 +4,7 @@ import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamConfig;
 import weave.gossip.ipam.IpamInit;
-import weave.tools.workload.Ipv6Settings;
+import weave.tools.workload.addressing.Ipv6Settings;
 
 /**
  * What the flags say about addresses.

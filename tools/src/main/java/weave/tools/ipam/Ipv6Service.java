@@ -14,8 +14,8 @@ import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.Reasons;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.AddressTwins;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AddressTwins;
 
 /** Reports what keeps this host's containers from reaching others over IPv6. */
 public final class Ipv6Service implements Service {

@@ -11,7 +11,7 @@ import weave.tools.kubernetes.cluster.ClusterServices;
 import weave.tools.kubernetes.service.ServiceTranslation;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Supplies flows with the cluster's pods, namespaces and services. Without access to them, pods

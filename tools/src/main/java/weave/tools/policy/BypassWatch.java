@@ -15,7 +15,7 @@ import weave.tools.daemon.findings.Reasons;
 import weave.tools.host.monitor.HostState;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
-import weave.tools.workload.EgressPaths;
+import weave.tools.workload.namespace.EgressPaths;
 
 /**
  * Reports containers that egress rules select, but whose default route or resolver is not on the

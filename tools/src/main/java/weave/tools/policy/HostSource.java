@@ -8,9 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import weave.core.policy.Workload;
 import weave.tools.support.task.Scheduler;
-import weave.tools.workload.Identity;
-import weave.tools.workload.RuntimeContainer;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.namespace.Identity;
+import weave.tools.workload.registry.RuntimeContainer;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Identifies local containers from the workload registry: with the name and labels that their

@@ -17,8 +17,8 @@ import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
-import weave.tools.workload.WeaveNetPorts;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.namespace.WeaveNetPorts;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Identifies the pods that Weave Net attached before the takeover, by their addresses. The name is

@@ -12,9 +12,9 @@ import weave.core.policy.NamespacePolicy;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.mesh.ControlLoop;
 import weave.tools.support.task.Scheduler;
-import weave.tools.workload.RemoteHosts;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.RemoteHosts;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Leaves the tables of a predecessor that saved no workloads in force, by not being ready, until

@@ -3,7 +3,7 @@ package weave.tools.policy;
 import java.util.List;
 import weave.core.policy.AddressPrefix;
 import weave.gossip.ipam.Cidr;
-import weave.tools.workload.Workload;
+import weave.tools.workload.registry.Workload;
 
 /**
  * A local workload at one port of the switch.

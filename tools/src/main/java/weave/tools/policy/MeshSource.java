@@ -17,10 +17,10 @@ import weave.gossip.mesh.Cancellable;
 import weave.gossip.mesh.ControlLoop;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Threads;
-import weave.tools.workload.RemoteHosts;
-import weave.tools.workload.WorkloadListener;
-import weave.tools.workload.WorkloadRegistry;
-import weave.tools.workload.WorkloadSnapshot;
+import weave.tools.workload.registry.RemoteHosts;
+import weave.tools.workload.registry.WorkloadListener;
+import weave.tools.workload.registry.WorkloadRegistry;
+import weave.tools.workload.registry.WorkloadSnapshot;
 
 /**
  * Supplies the workloads of other hosts: those that the registry has from gossip, and the {@link
@@ -95,8 +95,8 @@ final class MeshSource implements PolicySource {
 
                     @Override
                     public void localChanged(
-                            Optional<weave.tools.workload.Workload> before,
-                            Optional<weave.tools.workload.Workload> after) {
+                            Optional<weave.tools.workload.registry.Workload> before,
+                            Optional<weave.tools.workload.registry.Workload> after) {
                         if (!known.retained.isEmpty()) {
                             loop.execute(() -> update(changed));
                         }
@@ -138,13 +138,13 @@ final class MeshSource implements PolicySource {
         return isChanged;
     }
 
-    private void publish(List<weave.tools.workload.Workload> announced) {
-        List<weave.tools.workload.Workload> retained = retention.retained();
+    private void publish(List<weave.tools.workload.registry.Workload> announced) {
+        List<weave.tools.workload.registry.Workload> retained = retention.retained();
         registry.setRetained(retained);
         known = new Known(workloads(announced), workloads(retained));
     }
 
-    private List<Workload> workloads(List<weave.tools.workload.Workload> remote) {
+    private List<Workload> workloads(List<weave.tools.workload.registry.Workload> remote) {
         return remote.stream()
                 .filter(one -> cluster.isEmpty() || !one.isPod())
                 .map(one -> workload(one).asOutsider(cluster.isPresent()))
@@ -179,7 +179,7 @@ final class MeshSource implements PolicySource {
         }
     }
 
-    private static Workload workload(weave.tools.workload.Workload remote) {
+    private static Workload workload(weave.tools.workload.registry.Workload remote) {
         return new Workload(
                 remote.isPod() ? remote.namespace() : PolicyNamespaces.DEFAULT,
                 HostSource.nameOr(remote.name(), remote.id()),

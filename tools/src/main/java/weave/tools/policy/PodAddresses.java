@@ -13,8 +13,8 @@ import java.util.function.Function;
 import weave.core.peer.PeerName;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Workload;
-import weave.tools.workload.WorkloadRegistry;
-import weave.tools.workload.WorkloadSnapshot;
+import weave.tools.workload.registry.WorkloadRegistry;
+import weave.tools.workload.registry.WorkloadSnapshot;
 
 /**
  * Joins the API server's pods with the addresses that the daemons have attached under their names.
@@ -83,7 +83,7 @@ public final class PodAddresses {
         }
         Map<AddressPrefix, String> holders = new HashMap<>();
         listed.forEach(pod -> pod.addresses().forEach(one -> holders.put(one, pod.fullName())));
-        for (weave.tools.workload.Workload one : snapshot.retained()) {
+        for (weave.tools.workload.registry.Workload one : snapshot.retained()) {
             List<AddressPrefix> addresses = LocalEndpoint.prefixes(one.addresses());
             List<String> pods =
                     addresses.stream().filter(holders::containsKey).map(holders::get).toList();
@@ -139,7 +139,7 @@ public final class PodAddresses {
 
     private static void add(
             Map<Sandbox, List<AddressPrefix>> sandboxes,
-            weave.tools.workload.Workload one,
+            weave.tools.workload.registry.Workload one,
             boolean isLocal) {
         if (one.isPod() && !one.addresses().isEmpty()) {
             Sandbox sandbox =

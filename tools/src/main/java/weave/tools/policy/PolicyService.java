@@ -31,11 +31,11 @@ import weave.tools.support.Plural;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.task.Scheduler;
-import weave.tools.workload.RemoteHosts;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadListener;
-import weave.tools.workload.WorkloadRegistry;
-import weave.tools.workload.WorkloadRegistry.Predecessor;
+import weave.tools.workload.registry.RemoteHosts;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadListener;
+import weave.tools.workload.registry.WorkloadRegistry;
+import weave.tools.workload.registry.WorkloadRegistry.Predecessor;
 
 /**
  * Network policy. Each port gets the policy programs before it joins the switch, and its workload's

@@ -7,7 +7,7 @@ import weave.core.policy.AddressPrefix;
 import weave.core.policy.AddressRanges;
 import weave.gossip.ipam.Cidr;
 import weave.tools.support.task.Scheduler;
-import weave.tools.workload.WorkloadSnapshot;
+import weave.tools.workload.registry.WorkloadSnapshot;
 
 /**
  * Supplies the overlay's address ranges to network policy: the configured ones, and the subnets of

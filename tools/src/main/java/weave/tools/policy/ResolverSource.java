@@ -13,7 +13,7 @@ import weave.kernel.link.LinkAddress;
 import weave.tools.host.monitor.HostSnapshot;
 import weave.tools.host.monitor.HostState;
 import weave.tools.support.task.Scheduler;
-import weave.tools.workload.DnsListeners;
+import weave.tools.workload.addressing.DnsListeners;
 
 /**
  * Supplies the trusted DNS servers to network policy. {@link NodeSource} reports when the host's

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Set;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
-import weave.tools.workload.RemoteHosts;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadSnapshot;
+import weave.tools.workload.registry.RemoteHosts;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadSnapshot;
 
 /**
  * The workloads of other hosts that are not announced now, but may still exist. Not thread-safe.

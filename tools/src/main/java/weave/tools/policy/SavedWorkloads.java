@@ -27,9 +27,9 @@ import java.util.zip.InflaterInputStream;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.tools.support.AtomicFile;
-import weave.tools.workload.Workload;
-import weave.tools.workload.Workload.Interface;
-import weave.tools.workload.Workload.Source;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.Workload.Interface;
+import weave.tools.workload.registry.Workload.Source;
 
 /**
  * The other hosts' workloads in a file, for the next daemon of the same boot. They are not in the

@@ -12,9 +12,9 @@ import weave.core.policy.AddressPrefix;
 import weave.core.policy.Node;
 import weave.core.policy.Workload;
 import weave.kernel.endpoint.maps.Sources;
-import weave.tools.workload.Workload.Interface;
-import weave.tools.workload.Workload.Source;
-import weave.tools.workload.WorkloadSnapshot;
+import weave.tools.workload.registry.Workload.Interface;
+import weave.tools.workload.registry.Workload.Source;
+import weave.tools.workload.registry.WorkloadSnapshot;
 
 /**
  * Determines the owner of each IP and MAC address, for source verification. If an address has

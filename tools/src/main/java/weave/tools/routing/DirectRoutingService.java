@@ -15,9 +15,9 @@ import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.Reasons;
 import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.task.Scheduler;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadListener;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadListener;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /** Supplies {@link DirectRouting} with the local workloads' addresses, and reports its problems. */
 public final class DirectRoutingService implements Service, WorkloadListener {

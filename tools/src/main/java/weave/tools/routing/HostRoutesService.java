@@ -25,10 +25,10 @@ import weave.tools.host.routing.RouteQuery;
 import weave.tools.host.routing.SubnetRouting;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadListener;
-import weave.tools.workload.WorkloadRegistry;
-import weave.tools.workload.WorkloadSnapshot;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadListener;
+import weave.tools.workload.registry.WorkloadRegistry;
+import weave.tools.workload.registry.WorkloadSnapshot;
 
 /**
  * Reports routing rules and routes, such as a VPN's, that keep the host's packets from containers:

@@ -27,13 +27,13 @@ import weave.tools.host.monitor.HostMonitor;
 import weave.tools.ipam.IpamOptions;
 import weave.tools.ipam.IpamSettings;
 import weave.tools.routing.HostRoutesService;
-import weave.tools.workload.AddressPool;
 import weave.tools.workload.AttachService;
-import weave.tools.workload.EndpointListener;
 import weave.tools.workload.LocalSwitch;
-import weave.tools.workload.NameRegistry;
 import weave.tools.workload.PortReconciler;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.NameRegistry;
+import weave.tools.workload.registry.EndpointListener;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Creates the services that attach containers to the switch: {@code weave attach}, CNI, and

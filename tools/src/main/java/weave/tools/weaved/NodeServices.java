@@ -76,14 +76,14 @@ import weave.tools.policy.PolicySource;
 import weave.tools.routing.DirectRoutingService;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.support.task.Scheduler;
-import weave.tools.workload.AddressPool;
 import weave.tools.workload.AttachService;
 import weave.tools.workload.BridgeInventory;
-import weave.tools.workload.DirectoryService;
-import weave.tools.workload.Liveness;
 import weave.tools.workload.LocalSwitch;
 import weave.tools.workload.PortReconciler;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.Liveness;
+import weave.tools.workload.registry.DirectoryService;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Creates the services of the features, one statement for each. Final fields hold only what exists

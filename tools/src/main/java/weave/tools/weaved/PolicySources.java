@@ -26,8 +26,8 @@ import weave.tools.policy.PolicySource;
 import weave.tools.policy.RangeSource;
 import weave.tools.policy.ResolverSource;
 import weave.tools.policy.Takeover;
-import weave.tools.workload.DnsListeners;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.addressing.DnsListeners;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /** Creates the sources of network policy that describe the cluster and the hosts. */
 final class PolicySources {

@@ -16,6 +16,8 @@ import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
 import weave.tools.support.task.Threads;
+import weave.tools.workload.addressing.AddressRequest;
+import weave.tools.workload.addressing.AttachException;
 
 /** The routes that change what is on the bridge. Each is answered from a thread of its own. */
 public final class AttachRoutes {

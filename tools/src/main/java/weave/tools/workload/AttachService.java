@@ -24,6 +24,13 @@ import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.metrics.MetricsRoutes;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.addressing.NameRegistry;
+import weave.tools.workload.registry.ContainerRuntime;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadListener;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /** What the daemon does on its host beside moving frames: containers, exposed addresses, rules. */
 public final class AttachService implements Service {

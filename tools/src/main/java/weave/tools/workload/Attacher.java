@@ -19,10 +19,19 @@ import weave.linux.LinuxException;
 import weave.tools.host.SwitchPorts;
 import weave.tools.host.monitor.HostSnapshot;
 import weave.tools.host.monitor.HostState;
-import weave.tools.workload.AttachException.Kind;
-import weave.tools.workload.AttachedContainers.Attached;
-import weave.tools.workload.Workload.Interface;
-import weave.tools.workload.Workload.Source;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AddressRequest;
+import weave.tools.workload.addressing.AddressTwins;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.addressing.AttachException.Kind;
+import weave.tools.workload.addressing.NameRegistry;
+import weave.tools.workload.namespace.AttachedContainers;
+import weave.tools.workload.namespace.AttachedContainers.Attached;
+import weave.tools.workload.namespace.ContainerRoute;
+import weave.tools.workload.namespace.HostEnds;
+import weave.tools.workload.registry.Workload.Interface;
+import weave.tools.workload.registry.Workload.Source;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /** Attaches containers to the bridge and detaches them. Any number of threads may ask. */
 public final class Attacher {

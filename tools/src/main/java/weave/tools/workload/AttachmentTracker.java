@@ -17,7 +17,12 @@ import java.util.function.LongFunction;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.store.StateStore;
 import weave.kernel.link.Links;
-import weave.tools.workload.AttachedContainers.Attached;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.namespace.AttachedContainers;
+import weave.tools.workload.namespace.AttachedContainers.Attached;
+import weave.tools.workload.namespace.HostEnds;
+import weave.tools.workload.namespace.Identity;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Tracks which containers hold the addresses of each namespace that {@code weave attach} connected,

@@ -8,6 +8,8 @@ import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.tools.host.monitor.HostSnapshot;
 import weave.tools.host.monitor.HostState;
+import weave.tools.workload.namespace.ContainerInterface;
+import weave.tools.workload.namespace.InterfaceAddresses;
 
 /**
  * Changes the addresses of the bridge, if it exists. A refusal by the kernel is a {@link

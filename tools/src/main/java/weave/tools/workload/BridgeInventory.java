@@ -11,6 +11,10 @@ import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Link;
 import weave.tools.host.monitor.HostSnapshot;
 import weave.tools.host.monitor.HostState;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AddressTwins;
+import weave.tools.workload.namespace.AttachedContainers;
+import weave.tools.workload.namespace.Identity;
 
 /**
  * The addresses on a bridge and behind its ports at one moment, read from the kernel.

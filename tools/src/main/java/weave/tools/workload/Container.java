@@ -1,6 +1,7 @@
 package weave.tools.workload;
 
 import weave.kernel.link.Namespace;
+import weave.tools.workload.registry.RuntimeContainer;
 
 /**
  * A container that was found. Its namespace stays open until it is closed.

@@ -7,7 +7,11 @@ import java.nio.file.Path;
 import weave.kernel.link.Namespace;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
-import weave.tools.workload.AttachException.Kind;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.addressing.AttachException.Kind;
+import weave.tools.workload.namespace.Identity;
+import weave.tools.workload.registry.ContainerRuntime;
+import weave.tools.workload.registry.RuntimeContainer;
 
 /**
  * Finds a container by what people call it, in this order: the path of a namespace, a process id, a

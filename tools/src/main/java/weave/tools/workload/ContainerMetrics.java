@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.metrics.Samples;
 import weave.tools.support.metrics.Series;
+import weave.tools.workload.namespace.Traffic;
 
 /**
  * What containers send and receive. It takes a look into each, so these series have a page of their

@@ -11,7 +11,14 @@ import weave.kernel.link.VethEnd;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
 import weave.tools.host.OwnLinks;
-import weave.tools.workload.AttachException.Kind;
+import weave.tools.workload.addressing.AddressTwins;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.addressing.AttachException.Kind;
+import weave.tools.workload.namespace.Cable;
+import weave.tools.workload.namespace.ContainerInterface;
+import weave.tools.workload.namespace.ContainerRoute;
+import weave.tools.workload.namespace.HostEnds;
+import weave.tools.workload.namespace.InterfaceAddresses;
 
 /**
  * A container's plug on the switch as {@code weave attach} makes it.

@@ -13,7 +13,13 @@ import weave.kernel.link.Links;
 import weave.kernel.link.Namespace;
 import weave.tools.host.OwnLinks;
 import weave.tools.host.monitor.HostSnapshot;
-import weave.tools.workload.AttachedContainers.Entrance;
+import weave.tools.workload.addressing.AddressTwins;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.namespace.AttachedContainers;
+import weave.tools.workload.namespace.AttachedContainers.Entrance;
+import weave.tools.workload.namespace.HostEnds;
+import weave.tools.workload.namespace.Identity;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Returns an attached container's {@code ethwe} after Docker has moved it to the host.

@@ -5,6 +5,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import weave.gossip.ipam.Cidr;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AddressTwins;
 
 /**
  * Gives each exposed address of the range its IPv6 twin, also when containers are IPv6-only. Twins

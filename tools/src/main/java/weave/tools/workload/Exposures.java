@@ -20,7 +20,14 @@ import weave.linux.LinuxException;
 import weave.tools.host.firewall.Firewall;
 import weave.tools.host.firewall.FirewallException;
 import weave.tools.host.monitor.HostState;
-import weave.tools.workload.AttachException.Kind;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AddressRequest;
+import weave.tools.workload.addressing.AddressTwins;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.addressing.AttachException.Kind;
+import weave.tools.workload.addressing.LocalDnsServer;
+import weave.tools.workload.addressing.NameRegistry;
+import weave.tools.workload.namespace.InterfaceAddresses;
 
 /**
  * The host's own addresses on the bridge, and the rules that go with them. They are kept in the

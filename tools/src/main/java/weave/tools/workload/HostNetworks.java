@@ -6,7 +6,10 @@ import weave.kernel.link.Link;
 import weave.linux.LinuxException;
 import weave.tools.host.monitor.HostSnapshot;
 import weave.tools.host.monitor.HostState;
-import weave.tools.workload.AttachException.Kind;
+import weave.tools.workload.addressing.AddressRequest;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.addressing.AttachException.Kind;
+import weave.tools.workload.namespace.ContainerInterface;
 
 /**
  * The networks that the host is in without us. A bridge that had an address in one of them would

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.text.PlainText;
-import weave.tools.workload.AttachException.Kind;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.addressing.AttachException.Kind;
+import weave.tools.workload.registry.RuntimeContainer;
 
 /**
  * A Docker container's {@code /etc/hosts}: its own name is to be its address on the switch, or

@@ -10,8 +10,16 @@ import java.util.Set;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
-import weave.tools.workload.AttachException.Kind;
-import weave.tools.workload.Workload.Source;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.addressing.AttachException.Kind;
+import weave.tools.workload.namespace.AttachedContainers;
+import weave.tools.workload.namespace.ContainerInterface;
+import weave.tools.workload.namespace.Identity;
+import weave.tools.workload.namespace.Traffic;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.Workload.Source;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Lists the attached interfaces for {@code weave ps} and the container metrics. Names come from the

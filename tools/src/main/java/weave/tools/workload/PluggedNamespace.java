@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import weave.gossip.ipam.Cidr;
+import weave.tools.workload.namespace.Identity;
 
 /**
  * A network namespace on the switch, and who of those in it was attached. There are several where

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import weave.gossip.ipam.Cidr;
-import weave.tools.workload.AttachedContainers.Attached;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.namespace.AttachedContainers.Attached;
+import weave.tools.workload.namespace.ContainerInterface;
+import weave.tools.workload.namespace.Identity;
 
 /**
  * Puts those who are there after a start of the daemon back into their places. Meanwhile some may

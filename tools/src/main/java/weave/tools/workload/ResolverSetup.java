@@ -5,7 +5,13 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import weave.gossip.ipam.Cidr;
-import weave.tools.workload.AttachException.Kind;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AddressRequest;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.addressing.AttachException.Kind;
+import weave.tools.workload.addressing.LocalDnsServer;
+import weave.tools.workload.addressing.NameRegistry;
+import weave.tools.workload.namespace.ContainerRoute;
 
 /**
  * Makes this host's DNS server reachable for an attached container, and returns the lines of its

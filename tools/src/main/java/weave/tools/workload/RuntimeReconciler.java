@@ -9,9 +9,12 @@ import java.util.Set;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.tools.host.OwnLinks;
-import weave.tools.workload.RuntimeContainer.Endpoint;
-import weave.tools.workload.Workload.Interface;
-import weave.tools.workload.Workload.Source;
+import weave.tools.workload.registry.ContainerRuntime;
+import weave.tools.workload.registry.RuntimeContainer;
+import weave.tools.workload.registry.RuntimeContainer.Endpoint;
+import weave.tools.workload.registry.Workload.Interface;
+import weave.tools.workload.registry.Workload.Source;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /** Applies the runtime's view of its containers to the registry and to their addresses. */
 final class RuntimeReconciler implements ContainerRuntime.Listener {

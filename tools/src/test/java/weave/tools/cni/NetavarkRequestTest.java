@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import weave.gossip.ipam.Cidr;
 import weave.testkit.Seed;
 import weave.tools.Mutations;
-import weave.tools.workload.AddressRequest;
-import weave.tools.workload.AddressTwins;
+import weave.tools.workload.addressing.AddressRequest;
+import weave.tools.workload.addressing.AddressTwins;
 
 class NetavarkRequestTest {
     private static final JsonMapper JSON = new JsonMapper();

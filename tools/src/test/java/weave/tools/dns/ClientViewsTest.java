@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.tools.host.monitor.HostState;
-import weave.tools.workload.Workload.Interface;
-import weave.tools.workload.Workload.Source;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.Workload.Interface;
+import weave.tools.workload.registry.Workload.Source;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 class ClientViewsTest {
     private final WorkloadRegistry registry =

@@ -27,7 +27,7 @@ import weave.tools.daemon.report.StatusPage;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
-import weave.tools.workload.Liveness;
+import weave.tools.workload.addressing.Liveness;
 
 /** Names by HTTP, in a mesh of one. */
 class DnsRoutesTest {

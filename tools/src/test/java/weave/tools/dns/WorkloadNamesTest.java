@@ -28,12 +28,12 @@ import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.store.StateStore;
 import weave.testkit.Await;
 import weave.tools.host.monitor.HostState;
-import weave.tools.workload.ContainerRuntime;
-import weave.tools.workload.RuntimeContainer;
-import weave.tools.workload.Workload;
-import weave.tools.workload.Workload.Interface;
-import weave.tools.workload.Workload.Source;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.ContainerRuntime;
+import weave.tools.workload.registry.RuntimeContainer;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.Workload.Interface;
+import weave.tools.workload.registry.Workload.Source;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 class WorkloadNamesTest {
     private static final Duration SOON = Duration.ofSeconds(60);

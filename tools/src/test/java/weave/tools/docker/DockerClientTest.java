@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import weave.gossip.ipam.Cidr;
 import weave.tools.docker.DockerClient.Summary;
 import weave.tools.support.http.HttpAddress;
-import weave.tools.workload.RuntimeContainer;
-import weave.tools.workload.RuntimeContainer.Endpoint;
+import weave.tools.workload.registry.RuntimeContainer;
+import weave.tools.workload.registry.RuntimeContainer.Endpoint;
 
 /** The client against a server that says what it is told to. */
 class DockerClientTest {

@@ -29,8 +29,8 @@ import weave.testkit.Await;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.support.log.CapturedLog;
 import weave.tools.support.task.TestScheduler;
-import weave.tools.workload.ContainerRuntime;
-import weave.tools.workload.RuntimeContainer;
+import weave.tools.workload.registry.ContainerRuntime;
+import weave.tools.workload.registry.RuntimeContainer;
 
 /** The monitor against a Docker that loses events, refuses and hangs. */
 class DockerMonitorTest {

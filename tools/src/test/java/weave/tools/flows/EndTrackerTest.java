@@ -11,7 +11,7 @@ import weave.core.policy.AddressPrefix;
 import weave.core.policy.Protocol;
 import weave.core.policy.Service;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.workload.Workload;
+import weave.tools.workload.registry.Workload;
 
 /** Which workload an address's traffic belongs to. */
 class EndTrackerTest {

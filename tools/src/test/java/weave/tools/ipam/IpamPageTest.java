@@ -12,7 +12,7 @@ import weave.tools.daemon.report.Report;
 import weave.tools.daemon.report.ReportJson;
 import weave.tools.daemon.report.Samples;
 import weave.tools.daemon.report.StatusPage;
-import weave.tools.workload.Ipv6Settings;
+import weave.tools.workload.addressing.Ipv6Settings;
 
 class IpamPageTest {
     private static final Cidr RANGE = Cidr.parse("10.32.0.0/12");

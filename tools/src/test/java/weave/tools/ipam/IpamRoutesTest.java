@@ -28,7 +28,7 @@ import weave.gossip.mesh.NettyControlLoop;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
-import weave.tools.workload.Liveness;
+import weave.tools.workload.addressing.Liveness;
 
 /** Taking over the addresses of a peer, by HTTP. */
 class IpamRoutesTest {

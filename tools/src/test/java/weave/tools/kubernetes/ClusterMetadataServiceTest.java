@@ -25,7 +25,7 @@ import weave.tools.kubernetes.cluster.ClusterServices;
 import weave.tools.kubernetes.cluster.Interner;
 import weave.tools.kubernetes.cluster.PodParser;
 import weave.tools.support.task.TestScheduler;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 class ClusterMetadataServiceTest {
     private final ApiObjectFixture web = pod("web-1", "10.32.0.1");

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 import weave.core.peer.PeerName;
 import weave.core.policy.Workload;
 import weave.tools.host.monitor.HostState;
-import weave.tools.workload.ContainerRuntime;
-import weave.tools.workload.RuntimeContainer;
-import weave.tools.workload.Workload.Interface;
-import weave.tools.workload.Workload.Source;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.ContainerRuntime;
+import weave.tools.workload.registry.RuntimeContainer;
+import weave.tools.workload.registry.Workload.Interface;
+import weave.tools.workload.registry.Workload.Source;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 class HostSourceTest {
     private static final String ID = "0123456789abcdef".repeat(4);

@@ -32,9 +32,9 @@ import weave.gossip.ipam.Cidr;
 import weave.gossip.testkit.VirtualLoop;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.TestScheduler;
-import weave.tools.workload.FakeGossip;
-import weave.tools.workload.Workload.Interface;
-import weave.tools.workload.Workload.Source;
+import weave.tools.workload.registry.FakeGossip;
+import weave.tools.workload.registry.Workload.Interface;
+import weave.tools.workload.registry.Workload.Source;
 
 class MeshSourceTest {
     private static final Set<String> WEB = Set.of("default/web[10.32.0.1]");

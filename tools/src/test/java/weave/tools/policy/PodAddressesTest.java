@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import weave.core.peer.PeerName;
 import weave.core.policy.Workload;
-import weave.tools.workload.FakeGossip;
+import weave.tools.workload.registry.FakeGossip;
 
 class PodAddressesTest {
     private static final String OLD = "10.32.0.1";

@@ -41,7 +41,7 @@ import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.tools.host.monitor.HostState;
 import weave.tools.support.task.Scheduler;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /** Tests enforcement at a port: the loopback interface of a separate network namespace. */
 @Privileged

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.tools.host.monitor.HostState;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 final class RangeSourceTest {
     private final WorkloadRegistry registry =

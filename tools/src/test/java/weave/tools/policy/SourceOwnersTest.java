@@ -12,9 +12,9 @@ import weave.core.policy.Node;
 import weave.core.policy.Workload;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.endpoint.maps.Sources;
-import weave.tools.workload.FakeGossip;
-import weave.tools.workload.Workload.Interface;
-import weave.tools.workload.Workload.Source;
+import weave.tools.workload.registry.FakeGossip;
+import weave.tools.workload.registry.Workload.Interface;
+import weave.tools.workload.registry.Workload.Source;
 
 class SourceOwnersTest {
     private static final String A = "10.32.0.1";

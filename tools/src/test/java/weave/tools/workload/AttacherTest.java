@@ -30,6 +30,11 @@ import weave.tools.docker.DockerMonitor;
 import weave.tools.host.SwitchPorts;
 import weave.tools.host.monitor.HostState;
 import weave.tools.support.http.HttpAddress;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AddressRequest;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.addressing.NameRegistry;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /** What follows when the last step of attaching fails: a Docker's hosts file that is not there. */
 @Privileged

@@ -22,10 +22,13 @@ import weave.gossip.store.StateStore;
 import weave.kernel.link.Namespace;
 import weave.tools.host.monitor.HostState;
 import weave.tools.support.log.CapturedLog;
-import weave.tools.workload.AttachedContainers.Attached;
 import weave.tools.workload.AttachmentTracker.Place;
-import weave.tools.workload.Workload.Interface;
-import weave.tools.workload.Workload.Source;
+import weave.tools.workload.namespace.AttachedContainers.Attached;
+import weave.tools.workload.namespace.Traffic;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.Workload.Interface;
+import weave.tools.workload.registry.Workload.Source;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /** Two containers in one network namespace, and what becomes of its addresses. */
 class AttachmentTrackerTest {

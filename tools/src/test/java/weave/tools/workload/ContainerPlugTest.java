@@ -16,6 +16,9 @@ import weave.linux.LinuxException;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.tools.host.SwitchPorts;
+import weave.tools.workload.addressing.AddressTwins;
+import weave.tools.workload.namespace.HostEnds;
+import weave.tools.workload.namespace.Identity;
 
 /** Both halves together, and what is left when the second one fails. */
 @Privileged

@@ -16,6 +16,9 @@ import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.tools.host.firewall.Firewall;
 import weave.tools.host.monitor.HostState;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AddressRequest;
+import weave.tools.workload.addressing.NameRegistry;
 
 /** A start whose state knows nothing of what is on the bridge. */
 @Privileged

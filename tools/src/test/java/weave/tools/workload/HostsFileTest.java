@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.gossip.ipam.Cidr;
+import weave.tools.workload.registry.RuntimeContainer;
 
 class HostsFileTest {
     private static final List<Cidr> ADDRESSES =

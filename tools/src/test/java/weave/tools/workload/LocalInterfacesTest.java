@@ -14,8 +14,11 @@ import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.tools.host.monitor.HostState;
 import weave.tools.workload.LocalInterfaces.Entry;
-import weave.tools.workload.Workload.Interface;
-import weave.tools.workload.Workload.Source;
+import weave.tools.workload.namespace.AttachedContainers;
+import weave.tools.workload.namespace.Traffic;
+import weave.tools.workload.registry.Workload.Interface;
+import weave.tools.workload.registry.Workload.Source;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 @Privileged
 @Timeout(120)

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import weave.gossip.ipam.Cidr;
+import weave.tools.workload.addressing.AddressPool;
 
 /** Remembers who has which address, and lets anybody have any. */
 public final class PoolInMemory implements AddressPool {

@@ -31,7 +31,7 @@ import weave.tools.observe.probe.Protocol;
 import weave.tools.observe.probe.TemporaryAddress;
 import weave.tools.support.http.BareHttp.Reply;
 import weave.tools.support.http.Response;
-import weave.tools.workload.AttachedNamespace;
+import weave.tools.workload.namespace.AttachedNamespace;
 
 /** Finds the ends of paths, and creates temporary containers. */
 final class Ends {

@@ -13,9 +13,9 @@ import weave.gossip.ipam.Cidr;
 import weave.tools.docker.DockerClient;
 import weave.tools.docker.proxy.Interceptor;
 import weave.tools.docker.proxy.InterceptorException;
-import weave.tools.workload.AttachException;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /** Intercepts Docker API calls so that containers are attached before their command runs. */
 final class AttachInterceptor implements Interceptor {

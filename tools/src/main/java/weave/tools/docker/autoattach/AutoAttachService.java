@@ -17,7 +17,7 @@ import weave.tools.host.Distribution;
 import weave.tools.support.HostException;
 import weave.tools.support.task.Scheduler;
 import weave.tools.workload.Attacher;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /** Attaches Docker containers when they start, and provides the proxy's interceptor. */
 public final class AutoAttachService implements Service {

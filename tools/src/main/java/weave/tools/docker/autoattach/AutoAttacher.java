@@ -13,9 +13,9 @@ import java.util.concurrent.RejectedExecutionException;
 import weave.gossip.ipam.Cidr;
 import weave.tools.docker.DockerClient;
 import weave.tools.support.task.Threads;
-import weave.tools.workload.AttachException;
 import weave.tools.workload.Attacher;
-import weave.tools.workload.ContainerRuntime;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.registry.ContainerRuntime;
 
 /** Attaches eligible containers each time they start. Thread-safe. */
 final class AutoAttacher implements ContainerRuntime.Listener, AutoCloseable {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import weave.tools.docker.proxy.ProxySettings;
-import weave.tools.workload.RuntimeContainer;
+import weave.tools.workload.registry.RuntimeContainer;
 
 /** Derives a host name from the name or a label of a container that has none. */
 final class HostnameAssigner {

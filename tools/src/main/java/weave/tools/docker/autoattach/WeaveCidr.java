@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import weave.tools.workload.AddressRequest;
-import weave.tools.workload.AttachException;
+import weave.tools.workload.addressing.AddressRequest;
+import weave.tools.workload.addressing.AttachException;
 
 /**
  * The value of a container's {@code WEAVE_CIDR} environment variable or label.

@@ -13,8 +13,8 @@ import weave.kernel.link.Namespace;
 import weave.linux.LinuxException;
 import weave.tools.host.InterfaceSettings;
 import weave.tools.support.task.Threads;
-import weave.tools.workload.ContainerInterface;
-import weave.tools.workload.HostEnds;
+import weave.tools.workload.namespace.ContainerInterface;
+import weave.tools.workload.namespace.HostEnds;
 
 /**
  * Announces an address once Docker has configured a container's interface, because another

@@ -23,7 +23,7 @@ import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
 import weave.tools.support.http.Routes;
 import weave.tools.support.task.Threads;
-import weave.tools.workload.AttachException;
+import weave.tools.workload.addressing.AttachException;
 
 /**
  * Serves Docker's plugin protocol: POST requests with JSON, on a unix socket that only root can

@@ -16,9 +16,9 @@ import weave.core.peer.PeerName;
 import weave.tools.docker.ContainerParser;
 import weave.tools.docker.DockerMonitor;
 import weave.tools.support.task.Threads;
-import weave.tools.workload.Workload.Interface;
-import weave.tools.workload.Workload.Source;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.Workload.Interface;
+import weave.tools.workload.registry.Workload.Source;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Reports the container of a joining endpoint to the registry, so that network policy applies from

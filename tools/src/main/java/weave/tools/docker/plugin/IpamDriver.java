@@ -15,10 +15,10 @@ import java.util.function.UnaryOperator;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.Claims;
 import weave.gossip.ipam.Ipv6Mapping;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.AddressTwins;
-import weave.tools.workload.AddressesInUse;
-import weave.tools.workload.AttachException;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AddressTwins;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.namespace.AddressesInUse;
 
 /**
  * Docker's IPAM driver. It allocates from the pool that all hosts share, so networks with the same

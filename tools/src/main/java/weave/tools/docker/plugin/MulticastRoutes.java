@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 import weave.kernel.link.Namespace;
 import weave.linux.LinuxException;
-import weave.tools.workload.ContainerInterface;
-import weave.tools.workload.ContainerRoute;
+import weave.tools.workload.namespace.ContainerInterface;
+import weave.tools.workload.namespace.ContainerRoute;
 
 /**
  * Tracks which of a container's interfaces has its multicast route, because Docker fails to start a

@@ -16,12 +16,12 @@ import weave.core.peer.PeerName;
 import weave.kernel.link.VethEnd;
 import weave.linux.Errno;
 import weave.linux.LinuxException;
-import weave.tools.workload.AddressTwins;
-import weave.tools.workload.Cable;
-import weave.tools.workload.EndpointListener;
-import weave.tools.workload.HostEnds;
-import weave.tools.workload.Identity;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.addressing.AddressTwins;
+import weave.tools.workload.namespace.Cable;
+import weave.tools.workload.namespace.HostEnds;
+import weave.tools.workload.namespace.Identity;
+import weave.tools.workload.registry.EndpointListener;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Docker's network driver. All networks share one bridge, and only their subnets separate them.

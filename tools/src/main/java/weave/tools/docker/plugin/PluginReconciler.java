@@ -16,9 +16,9 @@ import weave.tools.daemon.findings.Reasons;
 import weave.tools.docker.DockerClient;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.AttachException;
-import weave.tools.workload.ContainerRuntime;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.registry.ContainerRuntime;
 
 /**
  * Brings Docker and the drivers back in step whenever the registry has compared itself with Docker:

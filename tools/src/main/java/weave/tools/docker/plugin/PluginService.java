@@ -20,11 +20,11 @@ import weave.tools.docker.DockerMonitor;
 import weave.tools.support.HostException;
 import weave.tools.support.http.HttpServer;
 import weave.tools.support.task.Scheduler;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.EndpointListener;
-import weave.tools.workload.HostEnds;
 import weave.tools.workload.LocalSwitch;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.namespace.HostEnds;
+import weave.tools.workload.registry.EndpointListener;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Serves Docker's network and IPAM drivers. A starting dockerd calls them before it serves its API,

@@ -15,9 +15,9 @@ import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.Claims;
 import weave.kernel.link.Link;
 import weave.tools.host.monitor.HostState;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.AddressesInUse;
-import weave.tools.workload.HostEnds;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.namespace.AddressesInUse;
+import weave.tools.workload.namespace.HostEnds;
 
 /**
  * Releases the veth pairs and addresses that Docker no longer lists. Docker does not repeat a

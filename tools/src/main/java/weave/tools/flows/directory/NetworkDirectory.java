@@ -22,8 +22,8 @@ import weave.tools.flows.model.FlowEnd;
 import weave.tools.mesh.hosts.HostService;
 import weave.tools.policy.HostSource;
 import weave.tools.policy.PolicyNamespaces;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /** Describes the ends of flows from the data of the mesh and, if there is one, of the cluster. */
 public final class NetworkDirectory implements EndDirectory {

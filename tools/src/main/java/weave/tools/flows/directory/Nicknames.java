@@ -5,7 +5,7 @@ import java.util.stream.Collectors;
 import weave.core.peer.PeerName;
 import weave.gossip.topology.Peer;
 import weave.gossip.topology.Peers;
-import weave.tools.workload.WorkloadListener;
+import weave.tools.workload.registry.WorkloadListener;
 
 /** The nicknames of the peers that announce workloads, readable on any thread. */
 final class Nicknames implements WorkloadListener {

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.gossip.ipam.Cidr;
 import weave.tools.kubernetes.cluster.SliceEndpoint;
-import weave.tools.workload.Workload;
+import weave.tools.workload.registry.Workload;
 
 /**
  * The MAC addresses of the workloads that this node's workloads reach without a router, by IP

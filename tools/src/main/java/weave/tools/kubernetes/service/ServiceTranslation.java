@@ -21,10 +21,10 @@ import weave.tools.kubernetes.setup.KubernetesSettings;
 import weave.tools.support.metrics.MetricGroup;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadListener;
-import weave.tools.workload.WorkloadRegistry;
-import weave.tools.workload.WorkloadSnapshot;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadListener;
+import weave.tools.workload.registry.WorkloadRegistry;
+import weave.tools.workload.registry.WorkloadSnapshot;
 
 /**
  * Keeps the endpoint programs' table of services current. Whenever that table might differ from

@@ -13,9 +13,9 @@ import weave.gossip.dns.NameEntry;
 import weave.gossip.dns.Nameserver;
 import weave.gossip.ipam.Cidr;
 import weave.tools.observe.trace.PodLocator;
-import weave.tools.workload.AddressPool;
-import weave.tools.workload.Identity;
-import weave.tools.workload.Workload;
+import weave.tools.workload.addressing.AddressPool;
+import weave.tools.workload.namespace.Identity;
+import weave.tools.workload.registry.Workload;
 
 /**
  * Builds the {@code container/} values: the workloads of all hosts, with their DNS names. For hosts

@@ -12,7 +12,7 @@ import weave.gossip.links.LinkExchange;
 import weave.gossip.mesh.MeshStatus;
 import weave.gossip.topology.Connections;
 import weave.tools.daemon.findings.FindingReport;
-import weave.tools.workload.Workload;
+import weave.tools.workload.registry.Workload;
 
 /**
  * The daemon's state at one instant. It is collected on the control loop, so it consists mostly of

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import weave.core.peer.PeerName;
 import weave.tools.daemon.findings.FindingReport;
-import weave.tools.workload.Workload;
+import weave.tools.workload.registry.Workload;
 
 /**
  * The last known workloads of lost hosts. The registry forgets them, but the page must show which

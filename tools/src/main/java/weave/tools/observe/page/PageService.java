@@ -20,7 +20,7 @@ import weave.tools.support.Version;
 import weave.tools.support.http.Routes;
 import weave.tools.support.task.Scheduler;
 import weave.tools.workload.Exposed;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /** Serves the live page, and collects its snapshots from the other services. */
 public final class PageService implements Service {

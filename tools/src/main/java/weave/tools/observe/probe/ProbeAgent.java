@@ -21,10 +21,10 @@ import java.util.stream.Collectors;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Namespace;
 import weave.tools.support.task.Threads;
-import weave.tools.workload.AddressRequest;
-import weave.tools.workload.AttachException;
-import weave.tools.workload.AttachedNamespace;
 import weave.tools.workload.Attacher;
+import weave.tools.workload.addressing.AddressRequest;
+import weave.tools.workload.addressing.AttachException;
+import weave.tools.workload.namespace.AttachedNamespace;
 
 /**
  * Serves the probes of other hosts, on the query channel {@value #CHANNEL}: it attaches a temporary

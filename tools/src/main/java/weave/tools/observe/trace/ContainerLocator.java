@@ -10,8 +10,8 @@ import weave.core.peer.PeerName;
 import weave.gossip.dns.NameEntry;
 import weave.gossip.dns.Nameserver;
 import weave.gossip.ipam.Cidr;
-import weave.tools.workload.Identity;
-import weave.tools.workload.Workload;
+import weave.tools.workload.namespace.Identity;
+import weave.tools.workload.registry.Workload;
 
 /**
  * Finds the hosts of containers and pods in the workload registry and in DNS. DNS also covers the

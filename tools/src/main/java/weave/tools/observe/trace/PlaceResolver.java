@@ -22,7 +22,7 @@ import weave.kernel.link.Neighbours;
 import weave.linux.LinuxException;
 import weave.tools.support.http.Response;
 import weave.tools.support.task.Threads;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 /**
  * Collects the data for {@link Places} on the control loop, and searches it on another thread.

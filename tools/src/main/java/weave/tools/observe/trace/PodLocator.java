@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamStatus;
-import weave.tools.workload.Workload;
+import weave.tools.workload.registry.Workload;
 
 /**
  * Locates pods that are known only from the API server, because their node does not announce them.

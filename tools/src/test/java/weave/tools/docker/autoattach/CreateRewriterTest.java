@@ -27,7 +27,7 @@ import weave.tools.docker.DockerClient;
 import weave.tools.docker.proxy.HostnameRewrite;
 import weave.tools.docker.proxy.ProxySettings;
 import weave.tools.support.http.HttpAddress;
-import weave.tools.workload.RuntimeContainer;
+import weave.tools.workload.registry.RuntimeContainer;
 
 /** Rewrites create requests against a fake Docker API. */
 class CreateRewriterTest {

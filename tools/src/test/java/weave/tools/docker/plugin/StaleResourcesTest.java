@@ -25,8 +25,8 @@ import weave.tools.docker.DockerClient;
 import weave.tools.host.SwitchPorts;
 import weave.tools.host.monitor.HostState;
 import weave.tools.support.http.HttpAddress;
-import weave.tools.workload.HostEnds;
 import weave.tools.workload.PoolInMemory;
+import weave.tools.workload.namespace.HostEnds;
 
 /** Addresses that Docker has not released, with a fake Docker API that has one network. */
 @Privileged

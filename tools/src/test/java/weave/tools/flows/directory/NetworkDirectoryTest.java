@@ -18,7 +18,7 @@ import weave.core.policy.Service;
 import weave.core.policy.Workload.NamedPort;
 import weave.gossip.ipam.Cidr;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.workload.Workload;
+import weave.tools.workload.registry.Workload;
 
 class NetworkDirectoryTest {
     private static final Map<String, String> LABELS = Map.of("app", "web");

@@ -34,7 +34,7 @@ import weave.tools.kubernetes.cluster.Interner;
 import weave.tools.kubernetes.cluster.ServiceFrontend;
 import weave.tools.kubernetes.service.FrontendTable.Conditions;
 import weave.tools.kubernetes.service.FrontendTable.Content;
-import weave.tools.workload.Workload;
+import weave.tools.workload.registry.Workload;
 
 /** The node is {@code here} in zone {@code a}. Pod number n has 10.32.0.n and the MAC n. */
 class FrontendTableTest {

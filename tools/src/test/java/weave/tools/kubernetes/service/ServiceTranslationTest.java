@@ -32,8 +32,8 @@ import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.ObjectWatch;
 import weave.tools.kubernetes.cluster.ClusterServices;
 import weave.tools.support.task.TestScheduler;
-import weave.tools.workload.Workload;
-import weave.tools.workload.WorkloadRegistry;
+import weave.tools.workload.registry.Workload;
+import weave.tools.workload.registry.WorkloadRegistry;
 
 class ServiceTranslationTest {
     private static final ObjectWatch.Timeouts TIMEOUTS =

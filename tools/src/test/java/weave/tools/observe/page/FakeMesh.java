@@ -33,7 +33,7 @@ import weave.tools.daemon.findings.FindingReport;
 import weave.tools.mesh.diagnosis.AbsentHosts;
 import weave.tools.mesh.diagnosis.FindingList;
 import weave.tools.mesh.diagnosis.OverlayMtu;
-import weave.tools.workload.Workload;
+import weave.tools.workload.registry.Workload;
 
 /** A mesh as the daemon of its first host knows it, in which tests have things happen. */
 final class FakeMesh {

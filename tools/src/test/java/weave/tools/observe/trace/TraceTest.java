@@ -25,7 +25,7 @@ import weave.gossip.dns.RecordData;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.mesh.MeshStatus;
 import weave.tools.support.http.RefusalException;
-import weave.tools.workload.Workload;
+import weave.tools.workload.registry.Workload;
 
 /** Seen from one, who is connected to two, who says that it is connected to three. */
 class TraceTest {

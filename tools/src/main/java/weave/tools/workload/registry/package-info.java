@@ -1,0 +1,2 @@
+/** The list of the workloads of this host and of all others. COLD. */
+package weave.tools.workload.registry;
