@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import weave.core.policy.NamespacePolicy;
-import weave.tools.policy.PolicyCheck;
+import weave.tools.policy.file.PolicyCheck;
 import weave.tools.support.http.BareHttp;
 import weave.tools.support.http.Response;
 

@@ -21,8 +21,8 @@ import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowQuery;
 import weave.tools.flows.model.Gateways;
-import weave.tools.policy.LearnedNames;
-import weave.tools.policy.PolicyState;
+import weave.tools.policy.report.LearnedNames;
+import weave.tools.policy.report.PolicyState;
 import weave.tools.workload.registry.Workload;
 import weave.tools.workload.registry.WorkloadSnapshot;
 

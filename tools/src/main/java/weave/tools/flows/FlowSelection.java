@@ -11,7 +11,7 @@ import weave.core.policy.DomainPattern;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowQuery;
-import weave.tools.policy.PolicyNamespaces;
+import weave.tools.policy.file.PolicyNamespaces;
 
 /**
  * Filters and groups one host's flows for a query. Verdicts are filtered after the merge, which

@@ -13,9 +13,9 @@ import weave.core.policy.Remote;
 import weave.core.policy.Side;
 import weave.kernel.endpoint.FlowSample;
 import weave.kernel.endpoint.LearnedName;
-import weave.tools.policy.Judgements;
-import weave.tools.policy.LearnedNames;
-import weave.tools.policy.PolicyState;
+import weave.tools.policy.report.Judgements;
+import weave.tools.policy.report.LearnedNames;
+import weave.tools.policy.report.PolicyState;
 
 /** Names the policies behind the kernel's verdicts, by evaluating one policy state again. */
 final class PolicyAttribution {

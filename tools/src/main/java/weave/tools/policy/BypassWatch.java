@@ -13,6 +13,7 @@ import weave.gossip.mesh.Cancellable;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.Reasons;
 import weave.tools.host.monitor.HostState;
+import weave.tools.policy.report.PolicyState;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
 import weave.tools.workload.namespace.EgressPaths;

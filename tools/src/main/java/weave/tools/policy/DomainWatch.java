@@ -17,6 +17,8 @@ import weave.kernel.endpoint.DomainStatus;
 import weave.kernel.endpoint.DomainStatus.Counts;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.Reasons;
+import weave.tools.policy.report.PolicyState;
+import weave.tools.policy.source.ResolverSettings;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
 

@@ -20,6 +20,9 @@ import weave.kernel.endpoint.PolicyEnforcer;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.policy.report.PolicyState;
+import weave.tools.policy.source.LocalEndpoint;
+import weave.tools.policy.source.PolicySource;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
 

@@ -7,6 +7,8 @@ import weave.tools.daemon.config.Arguments;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.FlagGroup;
 import weave.tools.daemon.config.NodeConfig;
+import weave.tools.policy.report.OutsiderFindings;
+import weave.tools.policy.source.ResolverSettings;
 
 /** The flags about network policy, as they were given. */
 public final class PolicyOptions implements FlagGroup<PolicySettings> {

@@ -27,6 +27,16 @@ import weave.core.policy.Workload;
 import weave.kernel.endpoint.Resolvers;
 import weave.kernel.endpoint.maps.Sources;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.policy.file.PolicyNamespaces;
+import weave.tools.policy.file.Quarantine;
+import weave.tools.policy.report.OutsiderFindings;
+import weave.tools.policy.report.PolicyState;
+import weave.tools.policy.report.PolicyStatus;
+import weave.tools.policy.report.ServiceFindings;
+import weave.tools.policy.source.HostBehaviour;
+import weave.tools.policy.source.LocalEndpoint;
+import weave.tools.policy.source.PolicySource;
+import weave.tools.policy.source.TrustedResolvers;
 
 /** What the sources ask for at one moment, compiled for the local ports. Writes nothing. */
 final class PolicyPlan {

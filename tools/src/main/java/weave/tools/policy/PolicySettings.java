@@ -2,6 +2,7 @@ package weave.tools.policy;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import weave.tools.policy.source.ResolverSettings;
 
 /**
  * The validated network policy flags.

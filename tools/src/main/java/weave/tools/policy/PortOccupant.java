@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import weave.core.policy.Workload;
+import weave.tools.policy.source.LocalEndpoint;
 
 /**
  * The workload to which policies apply at a port.

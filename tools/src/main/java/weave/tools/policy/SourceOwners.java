@@ -12,6 +12,8 @@ import weave.core.policy.AddressPrefix;
 import weave.core.policy.Node;
 import weave.core.policy.Workload;
 import weave.kernel.endpoint.maps.Sources;
+import weave.tools.policy.source.LocalEndpoint;
+import weave.tools.policy.source.PodAddresses;
 import weave.tools.workload.registry.Workload.Interface;
 import weave.tools.workload.registry.Workload.Source;
 import weave.tools.workload.registry.WorkloadSnapshot;

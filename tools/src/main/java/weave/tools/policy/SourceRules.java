@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.policy.Workload;
 import weave.tools.daemon.config.Arguments;
+import weave.tools.policy.file.PolicyNamespaces;
 
 /**
  * The operator's settings for source verification. Exemptions go by namespace and name, because an

@@ -69,7 +69,7 @@ import weave.tools.mesh.diagnosis.NeighbourAddresses;
 import weave.tools.mesh.diagnosis.NeighbourMtus;
 import weave.tools.mesh.diagnosis.NodeFindings;
 import weave.tools.policy.PolicyOptions;
-import weave.tools.policy.Takeover;
+import weave.tools.policy.source.Takeover;
 import weave.tools.support.HostException;
 import weave.tools.support.Version;
 import weave.tools.support.metrics.MetricGroup;

@@ -72,7 +72,7 @@ import weave.tools.observe.trace.ProbeService;
 import weave.tools.policy.PolicyOptions;
 import weave.tools.policy.PolicyService;
 import weave.tools.policy.PolicySettings;
-import weave.tools.policy.PolicySource;
+import weave.tools.policy.source.PolicySource;
 import weave.tools.routing.DirectRoutingService;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.support.task.Scheduler;

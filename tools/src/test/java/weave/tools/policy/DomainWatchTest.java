@@ -19,6 +19,7 @@ import weave.core.policy.Selector;
 import weave.core.policy.Workload;
 import weave.kernel.endpoint.DomainStatus;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.policy.report.PolicyState;
 
 final class DomainWatchTest {
     private static final int PORT = 7;

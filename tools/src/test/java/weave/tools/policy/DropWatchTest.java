@@ -11,6 +11,7 @@ import weave.core.policy.Direction;
 import weave.kernel.endpoint.maps.Drop;
 import weave.linux.LinuxException;
 import weave.tools.policy.DropWatch.Blocked;
+import weave.tools.policy.report.PolicyState;
 
 class DropWatchTest {
     private static final String CLOSED = Texts.file("shop", "closed", "{policyTypes: [Ingress]}");

@@ -18,6 +18,7 @@ import weave.core.policy.Protocol;
 import weave.core.policy.Remote;
 import weave.core.policy.Workload;
 import weave.testkit.Vectors;
+import weave.tools.policy.file.PolicyParser;
 
 /**
  * A cluster, its policies, and the connections that must pass: one step of a case in {@code

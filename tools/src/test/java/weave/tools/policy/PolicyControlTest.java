@@ -40,6 +40,10 @@ import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.tools.host.monitor.HostState;
+import weave.tools.policy.source.FileSource;
+import weave.tools.policy.source.HostSource;
+import weave.tools.policy.source.LocalEndpoint;
+import weave.tools.policy.source.PolicySource;
 import weave.tools.support.task.Scheduler;
 import weave.tools.workload.registry.WorkloadRegistry;
 

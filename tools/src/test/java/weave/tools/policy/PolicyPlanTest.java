@@ -27,6 +27,11 @@ import weave.core.policy.TableLookup;
 import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
 import weave.gossip.store.StateStore;
+import weave.tools.policy.file.PolicyNamespaces;
+import weave.tools.policy.source.HostBehaviour;
+import weave.tools.policy.source.LocalEndpoint;
+import weave.tools.policy.source.PolicySource;
+import weave.tools.policy.source.Takeover;
 import weave.tools.support.task.Scheduler;
 
 final class PolicyPlanTest {

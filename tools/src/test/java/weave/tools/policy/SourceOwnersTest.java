@@ -12,6 +12,7 @@ import weave.core.policy.Node;
 import weave.core.policy.Workload;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.endpoint.maps.Sources;
+import weave.tools.policy.source.LocalEndpoint;
 import weave.tools.workload.registry.FakeGossip;
 import weave.tools.workload.registry.Workload.Interface;
 import weave.tools.workload.registry.Workload.Source;

@@ -12,13 +12,18 @@ import weave.core.policy.AddressPrefix;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Policies;
 import weave.core.policy.Workload;
+import weave.tools.policy.file.LoadedPolicies;
+import weave.tools.policy.file.PolicyException;
+import weave.tools.policy.file.PolicyFile;
+import weave.tools.policy.report.PolicyState;
+import weave.tools.policy.report.PolicyStatus;
 
 /** Builds policies and containers for tests. */
-final class Texts {
+public final class Texts {
     private Texts() {}
 
     /** A policy in a namespace, from its spec as one line of YAML. */
-    static String file(String namespace, String name, String spec) {
+    public static String file(String namespace, String name, String spec) {
         return """
         ---
         apiVersion: networking.k8s.io/v1
@@ -35,7 +40,7 @@ final class Texts {
      * @param subject a podSelector
      * @param rules such as {@code Deny {nodes: {}} @53 @54}, with UDP ports
      */
-    static String tiered(
+    public static String tiered(
             String name, String tier, int priority, String subject, String key, String... rules) {
         return """
         ---
@@ -70,23 +75,23 @@ final class Texts {
     }
 
     /** The cases in a resource of an API server's verdicts. */
-    static List<String> verdicts(String resource) throws IOException {
+    public static List<String> verdicts(String resource) throws IOException {
         try (InputStream in = Texts.class.getResourceAsStream(resource)) {
             String all = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             return all.lines().filter(line -> !line.startsWith("#")).toList();
         }
     }
 
-    static List<NamespacePolicy> policies(String... files) {
+    public static List<NamespacePolicy> policies(String... files) {
         return load(String.join("", files)).policies();
     }
 
     /** Loads the text as the daemon would load a file named {@code f}. */
-    static LoadedPolicies load(String text) {
+    public static LoadedPolicies load(String text) {
         return load(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    static LoadedPolicies load(byte[] bytes) {
+    public static LoadedPolicies load(byte[] bytes) {
         LoadedPolicies loaded = new LoadedPolicies("f");
         try {
             PolicyFile.read("f", new ByteArrayInputStream(bytes), loaded);
@@ -96,17 +101,17 @@ final class Texts {
         return loaded;
     }
 
-    static List<AddressPrefix> addresses(String... texts) {
+    public static List<AddressPrefix> addresses(String... texts) {
         return Stream.of(texts).map(one -> AddressPrefix.parse(one).orElseThrow()).toList();
     }
 
     /** A container whose label {@code app} is its name. */
-    static Workload workload(String namespace, String name, String... addresses) {
+    public static Workload workload(String namespace, String name, String... addresses) {
         return new Workload(namespace, name, Map.of("app", name), addresses(addresses), List.of());
     }
 
     /** The enforced state on a host that runs the first container, at port 7. */
-    static PolicyState state(List<NamespacePolicy> policies, Workload... everybody) {
+    public static PolicyState state(List<NamespacePolicy> policies, Workload... everybody) {
         Policies all = new Policies(List.of(), policies, List.of(), Map.of());
         return new PolicyState(
                 all,

@@ -18,6 +18,12 @@ import weave.core.policy.Workload;
 import weave.kernel.endpoint.LearnedName;
 import weave.kernel.endpoint.maps.Drop;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.policy.file.PolicyException;
+import weave.tools.policy.report.ConnectionExplainer;
+import weave.tools.policy.report.OutsiderFindings;
+import weave.tools.policy.report.PolicyState;
+import weave.tools.policy.report.PolicyStatus;
+import weave.tools.policy.report.ServiceFindings;
 
 /** What explain, status, the log and the findings report about tiers and domain names. */
 class TierExplanationTest {

@@ -34,6 +34,12 @@ import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
 import weave.testkit.Seed;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.policy.file.LoadedPolicies;
+import weave.tools.policy.file.PolicyCheck;
+import weave.tools.policy.file.PolicyException;
+import weave.tools.policy.file.PolicyFileTest;
+import weave.tools.policy.file.TieredPolicyParser;
+import weave.tools.policy.source.FileSource;
 
 /** ClusterNetworkPolicy objects in files. */
 class TieredFileTest {

@@ -24,6 +24,10 @@ import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
 import weave.kernel.endpoint.LearnedName;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.policy.file.TieredPolicyParser;
+import weave.tools.policy.report.LearnedNames;
+import weave.tools.policy.report.PolicyState;
+import weave.tools.policy.report.PolicyStatus;
 
 /**
  * A host with {@code --allow-egress-to-node} that runs shop/web. Another runs shop/db, the backend

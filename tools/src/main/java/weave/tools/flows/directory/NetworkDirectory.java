@@ -20,8 +20,8 @@ import weave.tools.flows.directory.ClusterMetadata.Owner;
 import weave.tools.flows.directory.ClusterMetadata.Pod;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.mesh.hosts.HostService;
-import weave.tools.policy.HostSource;
-import weave.tools.policy.PolicyNamespaces;
+import weave.tools.policy.file.PolicyNamespaces;
+import weave.tools.policy.source.HostSource;
 import weave.tools.workload.registry.Workload;
 import weave.tools.workload.registry.WorkloadRegistry;
 

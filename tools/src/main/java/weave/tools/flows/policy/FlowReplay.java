@@ -22,8 +22,8 @@ import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.policy.ReplayedPolicies.Assumption;
 import weave.tools.mesh.hosts.KnownHosts;
-import weave.tools.policy.NodeSource;
-import weave.tools.policy.PolicyNamespaces;
+import weave.tools.policy.file.PolicyNamespaces;
+import weave.tools.policy.source.NodeSource;
 
 /** Evaluates observed flows as the hosts would if they enforced only the given policies. */
 public final class FlowReplay {

@@ -13,7 +13,7 @@ import weave.core.policy.Workload;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowReport;
-import weave.tools.policy.PolicyNamespaces;
+import weave.tools.policy.file.PolicyNamespaces;
 
 /** The containers of a report as policies see them: the running ones, and those that have ended. */
 final class Inventory {

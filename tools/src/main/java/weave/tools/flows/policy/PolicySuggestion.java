@@ -23,7 +23,7 @@ import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowReport;
 import weave.tools.flows.policy.Observation.Category;
 import weave.tools.mesh.hosts.KnownHosts;
-import weave.tools.policy.NameSyntax;
+import weave.tools.policy.file.NameSyntax;
 
 /**
  * One policy for each workload, which allows its observed traffic and DNS. A policy gets the rules

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Direction;
 import weave.core.policy.PortSet;
-import weave.tools.policy.PolicyNamespaces;
+import weave.tools.policy.file.PolicyNamespaces;
 import weave.tools.support.TerminalText;
 
 /**

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import weave.core.policy.Workload;
-import weave.tools.policy.NameSyntax;
+import weave.tools.policy.file.NameSyntax;
 
 /** Finds a selector that matches all replicas of a workload and, if possible, nothing else. */
 final class SelectorChoice {

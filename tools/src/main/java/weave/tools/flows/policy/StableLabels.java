@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import weave.core.policy.Workload;
-import weave.tools.policy.NameSyntax;
+import weave.tools.policy.file.NameSyntax;
 
 /** Chooses the labels that a workload's future containers will have too. */
 final class StableLabels {

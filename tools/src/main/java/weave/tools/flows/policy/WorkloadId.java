@@ -2,7 +2,7 @@ package weave.tools.flows.policy;
 
 import java.util.Comparator;
 import weave.tools.flows.model.FlowEnd;
-import weave.tools.policy.PolicyNamespaces;
+import weave.tools.policy.file.PolicyNamespaces;
 
 /** Identifies the replicas of one workload. */
 record WorkloadId(String namespace, String group, String name, String ownerKind)

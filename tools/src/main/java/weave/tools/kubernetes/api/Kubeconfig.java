@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
-import weave.tools.policy.YamlDecoder;
+import weave.tools.policy.file.YamlDecoder;
 
 /** Reads a kubeconfig file, YAML or JSON. Only the current context is used. */
 public final class Kubeconfig {

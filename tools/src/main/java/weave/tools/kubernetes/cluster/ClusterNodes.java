@@ -13,8 +13,8 @@ import weave.core.policy.Peer;
 import weave.core.policy.Policies;
 import weave.gossip.mesh.Cancellable;
 import weave.tools.kubernetes.setup.TakeoverRecord;
-import weave.tools.policy.PolicySource;
-import weave.tools.policy.Takeover;
+import weave.tools.policy.source.PolicySource;
+import weave.tools.policy.source.Takeover;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
 

@@ -14,7 +14,7 @@ import weave.tools.flows.directory.ClusterMetadata.Pod;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.ObjectCache;
 import weave.tools.kubernetes.api.ObjectWatch;
-import weave.tools.policy.PolicyNamespaces;
+import weave.tools.policy.file.PolicyNamespaces;
 
 /**
  * Watches the cluster's pods and namespaces, once for both network policy and flows. No request is

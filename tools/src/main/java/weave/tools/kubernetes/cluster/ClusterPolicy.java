@@ -16,7 +16,7 @@ import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Selector;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.ObjectWatch;
-import weave.tools.policy.PolicyParser;
+import weave.tools.policy.file.PolicyParser;
 
 /**
  * A NetworkPolicy from the API server.

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import weave.tools.kubernetes.api.ObjectWatch;
-import weave.tools.policy.PolicyNamespaces;
+import weave.tools.policy.file.PolicyNamespaces;
 
 /** Parses a Namespace into its labels, which always include one with the namespace's name. */
 final class NamespaceParser {

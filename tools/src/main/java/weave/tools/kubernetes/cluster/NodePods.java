@@ -12,7 +12,7 @@ import java.util.Optional;
 import weave.core.policy.Workload;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.JsonFields;
-import weave.tools.policy.InheritedPods;
+import weave.tools.policy.source.InheritedPods;
 
 /**
  * Lists the pods of this node at the API server.

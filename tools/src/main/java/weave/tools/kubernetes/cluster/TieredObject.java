@@ -9,7 +9,7 @@ import weave.core.policy.TieredPolicy;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.ObjectWatch;
 import weave.tools.kubernetes.api.TierApi;
-import weave.tools.policy.TieredPolicyParser;
+import weave.tools.policy.file.TieredPolicyParser;
 
 /**
  * A ClusterNetworkPolicy from the API server.

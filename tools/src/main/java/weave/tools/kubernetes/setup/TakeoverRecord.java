@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.Optional;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.SharedResource;
-import weave.tools.policy.Takeover;
+import weave.tools.policy.source.Takeover;
 
 /**
  * Shares a takeover from Weave Net through an annotation of the ConfigMap {@code weave-net}, so

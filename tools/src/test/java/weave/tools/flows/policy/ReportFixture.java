@@ -20,7 +20,7 @@ import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowReport;
 import weave.tools.mesh.hosts.KnownHosts;
-import weave.tools.policy.PolicyCheck;
+import weave.tools.policy.file.PolicyCheck;
 
 /** Builds flow reports. Containers run on the host {@code one}. */
 public final class ReportFixture {

@@ -17,8 +17,8 @@ import weave.gossip.store.StateStore;
 import weave.tools.kubernetes.FakeApiServer;
 import weave.tools.kubernetes.FakePolicyObjects;
 import weave.tools.kubernetes.api.ApiClient;
-import weave.tools.policy.Takeover;
-import weave.tools.policy.TieredPolicyParser;
+import weave.tools.policy.file.TieredPolicyParser;
+import weave.tools.policy.source.Takeover;
 import weave.tools.support.task.TestScheduler;
 
 class ClusterNodesTest {

@@ -39,8 +39,8 @@ import weave.tools.kubernetes.ServiceObjects;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.ApiClientTest;
 import weave.tools.kubernetes.api.ObjectWatch;
-import weave.tools.policy.LocalEndpoint;
-import weave.tools.policy.PolicySource;
+import weave.tools.policy.source.LocalEndpoint;
+import weave.tools.policy.source.PolicySource;
 import weave.tools.support.task.TestScheduler;
 
 class ClusterPoliciesTest {

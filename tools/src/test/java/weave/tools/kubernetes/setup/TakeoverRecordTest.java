@@ -16,7 +16,7 @@ import weave.gossip.store.StateStore;
 import weave.tools.kubernetes.FakeApiServer;
 import weave.tools.kubernetes.FakeCluster;
 import weave.tools.kubernetes.api.ApiClient;
-import weave.tools.policy.Takeover;
+import weave.tools.policy.source.Takeover;
 
 class TakeoverRecordTest {
     private static final String CONFIG_MAP = "/api/v1/namespaces/kube-system/configmaps/weave-net";

@@ -20,7 +20,7 @@ import weave.gossip.ipam.Ipv6Mapping;
 import weave.gossip.store.StateStore;
 import weave.tools.mesh.hosts.HostTable.Peers;
 import weave.tools.mesh.hosts.HostTable.Range;
-import weave.tools.policy.NodeJoin;
+import weave.tools.policy.source.NodeJoin;
 
 class HostTableTest {
     private static final PeerName PEER = new PeerName(0x0200_0000_0002L);

@@ -1,0 +1,94 @@
+package weave.tools.policy.file;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import weave.core.policy.NamespacePolicy;
+import weave.core.policy.TieredPolicy;
+import weave.tools.daemon.findings.Finding;
+import weave.tools.daemon.findings.Reasons;
+import weave.tools.policy.file.PolicyProblem.Kind;
+
+/** The result of loading a file: the policies to enforce, and a finding for each bad one. */
+public final class LoadedPolicies implements PolicyFile.Listener {
+    /** The limit for each kind; one more finding counts the rest. */
+    private static final int FINDINGS_MAX = 10;
+
+    private final String file;
+    private final List<NamespacePolicy> policies = new ArrayList<>();
+    private final List<TieredPolicy> tiered = new ArrayList<>();
+    private final List<Finding> findings = new ArrayList<>();
+    private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
+
+    public LoadedPolicies(String file) {
+        this.file = file;
+    }
+
+    @Override
+    public void policy(String name, List<NamespacePolicy> enforced, List<PolicyProblem> problems) {
+        policies.addAll(enforced);
+        report(name, problems, "the policy isolates its containers and allows nothing");
+    }
+
+    @Override
+    public void tiered(TieredPolicyParser.Checked checked) {
+        tiered.add(checked.policy());
+        report(checked.policy().name(), checked.problems(), TieredPolicyParser.EFFECT_OF_FAULT);
+    }
+
+    private void report(String name, List<PolicyProblem> problems, String effectOfFault) {
+        Optional<PolicyProblem> worst =
+                problems.stream()
+                        .filter(problem -> problem.kind() != Kind.DOUBTFUL)
+                        .max(Comparator.comparing(PolicyProblem::kind));
+        if (worst.isPresent()
+                && counts.merge(worst.get().kind(), 1, Integer::sum) <= FINDINGS_MAX) {
+            String subject = PolicyException.oneLine(PolicyField.truncate(name));
+            Kind kind = worst.get().kind();
+            String effect = kind == Kind.FAULTY ? "; " + effectOfFault : "";
+            findings.add(finding(kind, subject, worst.get().message() + effect));
+        }
+    }
+
+    @Override
+    public void refused(PolicyException reason) {
+        throw reason;
+    }
+
+    private Finding finding(Kind kind, String subject, String message) {
+        String remedy = "correct the file; for all problems: weave policy check " + file;
+        return switch (kind) {
+            case FAULTY -> Finding.fail(Reasons.POLICY_INVALID, subject, message, remedy);
+            case NONCONFORMING ->
+                    Finding.warn(
+                            Reasons.POLICY_NONCONFORMING,
+                            subject,
+                            message + "; the policy is enforced as written",
+                            remedy);
+            case IGNORED, DOUBTFUL ->
+                    Finding.warn(Reasons.POLICY_INEFFECTIVE, subject, message, remedy);
+        };
+    }
+
+    public List<NamespacePolicy> policies() {
+        return List.copyOf(policies);
+    }
+
+    public List<TieredPolicy> tiered() {
+        return List.copyOf(tiered);
+    }
+
+    public List<Finding> findings() {
+        List<Finding> all = new ArrayList<>(findings);
+        counts.forEach((kind, count) -> {
+            if (count > FINDINGS_MAX) {
+                String rest = (count - FINDINGS_MAX) + " more policies have this kind of problem";
+                all.add(finding(kind, file, file + ": " + rest));
+            }
+        });
+        return List.copyOf(all);
+    }
+}
