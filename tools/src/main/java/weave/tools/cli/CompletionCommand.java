@@ -4,6 +4,8 @@ import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+import weave.tools.cli.command.ExitStatus;
+import weave.tools.cli.command.Subcommand;
 import weave.tools.weaved.Flags;
 
 /** {@code weave completion}. */

@@ -4,6 +4,9 @@ import java.net.SocketException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import weave.tools.cli.command.CommandException;
+import weave.tools.cli.command.ExitStatus;
+import weave.tools.cli.command.Subcommand;
 import weave.tools.host.DockerBridge;
 
 /** {@code weave docker-bridge-ip}, which scripts made for Weave Net ask. */

@@ -2,6 +2,8 @@ package weave.tools.cli;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import weave.tools.cli.command.CommandException;
+import weave.tools.cli.command.Invocation;
 import weave.tools.cli.flows.Coverage;
 import weave.tools.flows.model.FlowJson;
 import weave.tools.flows.model.FlowQuery;

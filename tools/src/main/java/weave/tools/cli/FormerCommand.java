@@ -10,6 +10,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Unmatched;
+import weave.tools.cli.command.CommandException;
+import weave.tools.cli.command.Subcommand;
 import weave.tools.workload.addressing.AddressRequest;
 
 /**

@@ -4,6 +4,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import weave.tools.cli.command.ExitStatus;
+import weave.tools.cli.command.Subcommand;
 
 /** {@code weave help}. */
 @Command(

@@ -3,6 +3,8 @@ package weave.tools.cli;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import weave.tools.cli.command.ExitStatus;
+import weave.tools.cli.command.Subcommand;
 import weave.tools.support.http.BareHttp;
 
 /** {@code weave ipam}. */

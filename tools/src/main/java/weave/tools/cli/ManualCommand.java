@@ -3,6 +3,8 @@ package weave.tools.cli;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+import weave.tools.cli.command.ExitStatus;
+import weave.tools.cli.command.Subcommand;
 
 /** {@code weave manual}: what packages ship. */
 @Command(

@@ -5,6 +5,9 @@ import java.io.PrintWriter;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import weave.tools.cli.command.CommandException;
+import weave.tools.cli.command.ExitStatus;
+import weave.tools.cli.command.Subcommand;
 import weave.tools.support.http.BareHttp;
 import weave.tools.support.http.HttpAddress;
 

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import picocli.CommandLine.Command;
+import weave.tools.cli.command.ExitStatus;
+import weave.tools.cli.command.Subcommand;
 
 /** {@code weave password}. */
 @Command(

@@ -3,6 +3,8 @@ package weave.tools.cli;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import weave.tools.cli.client.WeaveClient;
+import weave.tools.cli.command.Patience;
+import weave.tools.cli.command.Subcommand;
 
 /** {@code weave prime}. */
 @Command(

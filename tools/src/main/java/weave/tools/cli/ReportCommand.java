@@ -3,6 +3,7 @@ package weave.tools.cli;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import weave.tools.cli.command.Subcommand;
 
 /** {@code weave report}. */
 @Command(

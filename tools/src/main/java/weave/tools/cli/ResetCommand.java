@@ -1,6 +1,6 @@
 package weave.tools.cli;
 
-import static weave.tools.cli.CommandException.requireSuccess;
+import static weave.tools.cli.command.CommandException.requireSuccess;
 
 import java.io.IOException;
 import java.net.SocketException;
@@ -13,6 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import weave.kernel.link.Links;
 import weave.tools.cli.client.ControlDeniedException;
+import weave.tools.cli.command.CommandException;
+import weave.tools.cli.command.Daemon;
+import weave.tools.cli.command.ExitStatus;
+import weave.tools.cli.command.Subcommand;
 import weave.tools.daemon.config.IdentityFlag;
 import weave.tools.daemon.config.IdentitySettings;
 import weave.tools.host.Distribution;

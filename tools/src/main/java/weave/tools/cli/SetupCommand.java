@@ -1,6 +1,8 @@
 package weave.tools.cli;
 
 import picocli.CommandLine.Command;
+import weave.tools.cli.command.ExitStatus;
+import weave.tools.cli.command.Subcommand;
 
 /** {@code weave setup}: Weave Net fetches its images by it, and scripts begin with it. */
 @Command(

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+import weave.tools.cli.command.ExitStatus;
+import weave.tools.cli.command.Subcommand;
 import weave.tools.support.http.BareHttp;
 import weave.tools.support.http.Response;
 

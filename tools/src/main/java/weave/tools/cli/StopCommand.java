@@ -1,10 +1,13 @@
 package weave.tools.cli;
 
-import static weave.tools.cli.CommandException.requireSuccess;
+import static weave.tools.cli.command.CommandException.requireSuccess;
 
 import java.io.IOException;
 import java.net.SocketException;
 import picocli.CommandLine.Command;
+import weave.tools.cli.command.Daemon;
+import weave.tools.cli.command.ExitStatus;
+import weave.tools.cli.command.Subcommand;
 import weave.tools.host.WeaveBridge;
 
 /** {@code weave stop}. */

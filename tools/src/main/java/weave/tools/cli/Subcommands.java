@@ -6,6 +6,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import weave.tools.cli.containers.ContainerCommands;
+import weave.tools.cli.diagnosis.DiagnosticCommands;
+import weave.tools.cli.peers.PeerCommands;
 
 /**
  * The commands of {@code weave}. Building picocli's model of all of them takes longer than running

@@ -3,6 +3,9 @@ package weave.tools.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
+import weave.tools.cli.command.ExitStatus;
+import weave.tools.cli.command.Invocation;
+import weave.tools.cli.command.Subcommand;
 import weave.tools.support.Version;
 
 /** {@code weave version}: of this command and, if one is running, of the daemon. */

@@ -1,0 +1,2 @@
+/** What all commands of {@code weave} share. COLD, and quick to start. */
+package weave.tools.cli.command;

@@ -1,0 +1,2 @@
+/** The commands that diagnose and tune a host. COLD. */
+package weave.tools.cli.diagnosis;

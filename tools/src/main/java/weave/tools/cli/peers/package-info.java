@@ -1,0 +1,2 @@
+/** The commands for members and direct peers. COLD. */
+package weave.tools.cli.peers;
