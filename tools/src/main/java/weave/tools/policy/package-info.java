@@ -1,5 +1,5 @@
 /**
- * Network policy in the daemon: policy sources, container identification, and output for operators.
+ * Network policy in the daemon: compiles what the sources supply, and watches its enforcement.
  * {@link weave.core.policy} evaluates policies; {@link weave.kernel.endpoint} has the programs that
  * enforce them per packet. COLD.
  */

@@ -1,6 +1,5 @@
 /**
- * Workloads: the registry of the containers and pods of all hosts, and attaching containers and the
- * host itself to the bridge. COLD. Most methods block on the kernel or the runtime, so they do not
- * run on the control loop.
+ * Attaches containers and the host itself to the bridge. COLD. Most methods block on the kernel or
+ * the runtime, so they do not run on the control loop.
  */
 package weave.tools.workload;

@@ -9,15 +9,15 @@ import picocli.CommandLine.Spec;
 
 /** A command of {@code weave}. It returns the exit status, or throws {@link CommandException}. */
 public abstract class Subcommand implements Callable<Integer> {
-    @ParentCommand public Invocation weave;
-    @Spec public CommandSpec spec;
+    @ParentCommand protected Invocation weave;
+    @Spec protected CommandSpec spec;
 
-    public final PrintWriter out() {
+    protected final PrintWriter out() {
         return spec.commandLine().getOut();
     }
 
     /** Reported in one line, after the command's name and with a pointer to its help. */
-    public final ParameterException usageError(String reason) {
+    protected final ParameterException usageError(String reason) {
         return new ParameterException(spec.commandLine(), reason);
     }
 
@@ -25,7 +25,7 @@ public abstract class Subcommand implements Callable<Integer> {
         return System.getProperty("user.name").equals("root");
     }
 
-    public final void refuseIf(boolean isWrong, String reason) {
+    protected final void refuseIf(boolean isWrong, String reason) {
         if (isWrong) {
             throw usageError(reason);
         }
