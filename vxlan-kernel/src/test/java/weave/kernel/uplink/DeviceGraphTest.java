@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,7 +18,6 @@ import weave.testkit.Privileged;
 @Privileged
 @Timeout(120)
 class DeviceGraphTest {
-    private static final Predicate<Link> IS_NIC = link -> link.name().startsWith("eth");
 
     private final NetworkNamespace host = NetworkNamespace.create("host");
     private final NetworkNamespace other = NetworkNamespace.create("other");
@@ -83,7 +81,7 @@ class DeviceGraphTest {
 
         assertEquals(
                 List.of("eth2", "eth10"),
-                names(host.call(() -> devices.nics(link("vx0"), IS_NIC))));
+                names(host.call(() -> devices.nics(link("vx0"), DeviceGraphTest::isNic))));
         assertEquals(List.of("vx1"), names(host.call(() -> devices.stack(link("vx1")))));
     }
 
@@ -131,7 +129,7 @@ class DeviceGraphTest {
         Link top = link(stack.getFirst());
         for (DeviceGraph devices : List.of(DeviceGraph.of(links), DeviceGraph.of(links.all()))) {
             assertEquals(stack, names(devices.stack(top)));
-            assertEquals(nics, names(devices.nics(top, IS_NIC)));
+            assertEquals(nics, names(devices.nics(top, DeviceGraphTest::isNic)));
         }
     }
 
@@ -141,5 +139,9 @@ class DeviceGraphTest {
 
     private static List<String> names(List<Link> links) {
         return links.stream().map(Link::name).toList();
+    }
+
+    private static boolean isNic(Link link) {
+        return link.name().startsWith("eth");
     }
 }
