@@ -37,7 +37,8 @@ module weave.gossip {
             weave.tools,
             weave.bench;
     exports weave.gossip.hash to
-            weave.tools;
+            weave.tools,
+            weave.bench;
     exports weave.gossip.join to
             weave.tools,
             weave.bench;

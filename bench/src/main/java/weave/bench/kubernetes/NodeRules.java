@@ -3,14 +3,13 @@ package weave.bench.kubernetes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import weave.bench.carrier.ServicePort;
 import weave.bench.lab.BenchException;
 import weave.bench.lab.Lab;
 import weave.bench.lab.Namespace;
 import weave.bench.lab.Side;
+import weave.gossip.hash.Sha256;
 
 /**
  * The iptables rules of a Kubernetes node: those of kubelet, of kube-proxy 1.34 in iptables mode,
@@ -74,7 +73,7 @@ final class NodeRules {
 
     /** Names a chain as kube-proxy does: by the start of a SHA-256 hash in Base32. */
     static String chain(String prefix, String identity) {
-        byte[] hash = sha256(identity);
+        byte[] hash = Sha256.of(identity.getBytes(StandardCharsets.UTF_8));
         StringBuilder name = new StringBuilder(prefix);
         for (int i = 0; i < CHAIN_HASH_LENGTH; i++) {
             int digit = 0;
@@ -84,15 +83,6 @@ final class NodeRules {
             name.append(BASE32.charAt(digit));
         }
         return name.toString();
-    }
-
-    private static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256")
-                    .digest(text.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JVM has SHA-256", e);
-        }
     }
 
     private static String tables(CharSequence serviceChains, CharSequence serviceRules) {

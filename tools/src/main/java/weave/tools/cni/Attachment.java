@@ -2,13 +2,12 @@ package weave.tools.cni;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import weave.gossip.hash.Sha256;
 import weave.tools.host.OwnLinks;
 
 /**
@@ -98,17 +97,9 @@ record Attachment(String containerId, String interfaceName, boolean hasPort, Str
     }
 
     private static String port(String ident) {
-        try {
-            byte[] hash =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(ident.getBytes(StandardCharsets.UTF_8));
-            String digits =
-                    Long.toUnsignedString(ByteBuffer.wrap(hash).getLong(), Character.MAX_RADIX);
-            String padded = "0".repeat(PORT_ID_LENGTH) + digits;
-            return OwnLinks.CNI_PORT_PREFIX + padded.substring(padded.length() - PORT_ID_LENGTH);
-        } catch (NoSuchAlgorithmException e) {
-            // Every JVM provides SHA-256.
-            throw new IllegalStateException(e);
-        }
+        byte[] hash = Sha256.of(ident.getBytes(StandardCharsets.UTF_8));
+        String digits = Long.toUnsignedString(ByteBuffer.wrap(hash).getLong(), Character.MAX_RADIX);
+        String padded = "0".repeat(PORT_ID_LENGTH) + digits;
+        return OwnLinks.CNI_PORT_PREFIX + padded.substring(padded.length() - PORT_ID_LENGTH);
     }
 }
