@@ -6,7 +6,6 @@ import static weave.linux.openvswitch.OpenvswitchConstants.OVS_VPORT_ATTR_OPTION
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_VPORT_ATTR_PORT_NO;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_VPORT_ATTR_TYPE;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_VPORT_TYPE_INTERNAL;
-import static weave.linux.openvswitch.OpenvswitchConstants.OVS_VPORT_TYPE_NETDEV;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_VPORT_TYPE_VXLAN;
 
 import weave.kernel.netlink.AttributeReader;
@@ -41,11 +40,6 @@ public record Vport(int datapath, int number, int type, String name, int udpPort
             }
         }
         return new Vport(datapath, number, type, name, udpPort);
-    }
-
-    /** Whether it is a link of any kind that was put on the datapath. */
-    public boolean isNetdev() {
-        return type == OVS_VPORT_TYPE_NETDEV;
     }
 
     /** Whether its link was made together with the port. */
