@@ -41,7 +41,6 @@ import weave.tools.weaved.SecretSyntax;
             "  weave connect host2 host3:6783"
         })
 public final class WeaveCommand extends Invocation implements Callable<Integer> {
-
     private static final int HELP_WIDTH = 100;
 
     @Option(

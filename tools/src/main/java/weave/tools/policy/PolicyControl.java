@@ -36,7 +36,6 @@ import weave.tools.support.task.Task;
  * </pre>
  */
 public final class PolicyControl implements AutoCloseable {
-
     private static final Logger LOG = System.getLogger("weaved.policy");
     private static final String CANNOT_APPLY = "cannot apply policies; keeping the previous ones";
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);

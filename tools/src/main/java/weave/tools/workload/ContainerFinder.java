@@ -1,5 +1,7 @@
 package weave.tools.workload;
 
+import static weave.tools.workload.namespace.Identity.NAMED;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -18,7 +20,6 @@ import weave.tools.workload.registry.RuntimeContainer;
  * name that {@code ip netns} knows, an id or a name that Docker knows.
  */
 public final class ContainerFinder {
-
     private final ContainerRuntime docker;
 
     /**
@@ -59,10 +60,8 @@ public final class ContainerFinder {
         if (asked.matches("[0-9]{1,10}") && Files.exists(Path.of("/proc/" + asked))) {
             return ofProcess(asked, Long.parseLong(asked));
         }
-        if (!asked.equals(".")
-                && !asked.equals("..")
-                && Files.exists(Identity.NAMED.resolve(asked))) {
-            return ofPath(asked, Identity.NAMED.resolve(asked));
+        if (!asked.equals(".") && !asked.equals("..") && Files.exists(NAMED.resolve(asked))) {
+            return ofPath(asked, NAMED.resolve(asked));
         }
         return ofDocker(asked);
     }

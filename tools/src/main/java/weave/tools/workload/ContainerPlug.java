@@ -1,5 +1,7 @@
 package weave.tools.workload;
 
+import static weave.tools.workload.namespace.ContainerInterface.ATTACHED_NAME;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +31,6 @@ import weave.tools.workload.namespace.InterfaceAddresses;
  * </pre>
  */
 final class ContainerPlug {
-
     /** Looked for by {@code wait.c}. */
     private static final String READY = "weave";
 
@@ -47,9 +48,7 @@ final class ContainerPlug {
         this.host = host;
         this.mtu = mtu;
         this.twins = twins;
-        this.member =
-                new ContainerInterface(
-                        container.namespace(), ContainerInterface.ATTACHED_NAME, twins);
+        this.member = new ContainerInterface(container.namespace(), ATTACHED_NAME, twins);
     }
 
     /**
@@ -95,8 +94,7 @@ final class ContainerPlug {
                 .call(() -> {
                     try (Links links = new Links()) {
                         links.byName(currentName)
-                                .ifPresent(link ->
-                                        links.setName(link, ContainerInterface.ATTACHED_NAME));
+                                .ifPresent(link -> links.setName(link, ATTACHED_NAME));
                     }
                     return null;
                 });
@@ -141,9 +139,7 @@ final class ContainerPlug {
     /** The container's end. */
     Link link() {
         return member.find()
-                .orElseThrow(() ->
-                        new LinuxException(
-                                "find " + ContainerInterface.ATTACHED_NAME, Errno.ENODEV));
+                .orElseThrow(() -> new LinuxException("find " + ATTACHED_NAME, Errno.ENODEV));
     }
 
     /** The index of the port; empty as long as the container is not plugged in. */
@@ -160,7 +156,7 @@ final class ContainerPlug {
                         Kind.CONFLICT,
                         container.asked()
                                 + " has an interface "
-                                + ContainerInterface.ATTACHED_NAME
+                                + ATTACHED_NAME
                                 + " that is not ours");
             }
             host.plugInAgain(present.get().peerIndex());
@@ -180,7 +176,7 @@ final class ContainerPlug {
     private Cable cable(String id) {
         return new Cable(
                 new VethEnd(OwnLinks.PORT_PREFIX + id),
-                new VethEnd(ContainerInterface.ATTACHED_NAME).in(container.namespace()),
+                new VethEnd(ATTACHED_NAME).in(container.namespace()),
                 mtu,
                 true);
     }

@@ -1,5 +1,7 @@
 package weave.tools.workload;
 
+import static weave.tools.workload.namespace.ContainerInterface.ATTACHED_NAME;
+
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -11,7 +13,6 @@ import java.util.Set;
 import weave.gossip.ipam.Cidr;
 import weave.tools.workload.addressing.AddressPool;
 import weave.tools.workload.namespace.AttachedContainers.Attached;
-import weave.tools.workload.namespace.ContainerInterface;
 import weave.tools.workload.namespace.Identity;
 
 /**
@@ -43,8 +44,7 @@ final class Readmission {
                 .map(one ->
                         one.withMoved(
                                 last.given().entrySet().stream()
-                                        .filter(_ ->
-                                                one.name().equals(ContainerInterface.ATTACHED_NAME))
+                                        .filter(_ -> one.name().equals(ATTACHED_NAME))
                                         .filter(given -> isThere(given.getKey(), one))
                                         .flatMap(given -> given.getValue().stream())
                                         .filter(cidr -> !configured.contains(cidr))

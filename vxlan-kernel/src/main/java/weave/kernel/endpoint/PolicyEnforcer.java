@@ -379,7 +379,7 @@ public final class PolicyEnforcer implements AutoCloseable {
      * first call there is no limit.
      */
     public synchronized void renewLease(int seconds) {
-        Lease.renew(maps, seconds);
+        maps.renewLease(seconds);
     }
 
     /** Sets the workloads' MAC addresses, which translated connections follow. */

@@ -18,7 +18,6 @@ import weave.testkit.Privileged;
 @Privileged
 @Timeout(120)
 class DeviceGraphTest {
-
     private final NetworkNamespace host = NetworkNamespace.create("host");
     private final NetworkNamespace other = NetworkNamespace.create("other");
     private Links links;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import weave.kernel.endpoint.maps.PolicyLayouts.Scalar;
 import weave.kernel.endpoint.maps.PolicyLayouts.State;
 import weave.linux.bpf.BpfMap;
 
@@ -148,6 +149,11 @@ public final class EndpointMaps implements AutoCloseable {
     public void releasePreviousTable() {
         previousTable.ifPresent(BpfMap::close);
         previousTable = Optional.empty();
+    }
+
+    public void renewLease(int seconds) {
+        int expires = Clock.now() + Clock.ticks(seconds);
+        MapEntries.setFirst(of(Table.LEASE), value -> Scalar.VALUE.set(value, expires));
     }
 
     public boolean has(Table table) {

@@ -33,6 +33,8 @@ public enum Table {
             1 << 18),
     BACKENDS(BPF_MAP_TYPE_HASH, ServiceTable.BackendKey.LAYOUT, Translation.LAYOUT, 1 << 18),
     MEMBERS(BPF_MAP_TYPE_HASH, ServiceTable.MemberKey.LAYOUT, Scalar.LAYOUT, 1 << 19),
+
+    /** Until when the programs trust the services and the analysis of rules; 0 for no limit. */
     LEASE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Scalar.LAYOUT, 1),
     MACS(BPF_MAP_TYPE_LPM_TRIE, SourceTable.OwnerKey.LAYOUT, MacTable.LAYOUT, 1 << 20),
     OVERFLOWS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Counters.Marks.LAYOUT, Counters.Marks.PORTS),

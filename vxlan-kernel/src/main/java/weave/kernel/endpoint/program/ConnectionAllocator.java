@@ -54,7 +54,6 @@ import weave.linux.bpf.StackAllocator;
  * <p>No lock is needed: the CPU whose deletion of an entry succeeds owns that entry's slot.
  */
 final class ConnectionAllocator {
-
     private static final int SAMPLES = 32;
 
     /** After this many samples, a finished exchange is evicted instead of searching further. */

@@ -15,7 +15,6 @@ import weave.linux.bpf.StackAllocator;
 
 /** The stage that counts blocked packets by kind. */
 final class DropCounter {
-
     private DropCounter() {}
 
     static void count(Pipeline pipeline) {

@@ -27,7 +27,6 @@ import weave.linux.bpf.StackAllocator;
  * packets are summed in one entry for the peer, and then in one for the container's port.
  */
 final class FlowAllocator {
-
     /** In one interval, for one container, direction and peer. */
     static final int PER_PEER = 64;
 

@@ -29,7 +29,6 @@ import weave.linux.bpf.StackAllocator;
  * no entry at that port crosses the bridge.
  */
 final class Overflow {
-
     private Overflow() {}
 
     static void count(Pipeline pipeline, Field counter) {

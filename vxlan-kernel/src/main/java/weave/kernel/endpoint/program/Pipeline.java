@@ -253,7 +253,7 @@ final class Pipeline extends ProgramWriter {
         }
     }
 
-    /** Jumps if the {@code Lease} has been over for {@code graceTicks}. Changes R1 and R2. */
+    /** Jumps if {@link Table#LEASE} has been over for {@code graceTicks}. Changes R1 and R2. */
     void jumpIfLeaseExpired(int graceTicks, Label expired) {
         Label valid = new Label("lease valid");
         asm.loadMapValue(R1, maps.of(Table.LEASE), 0)

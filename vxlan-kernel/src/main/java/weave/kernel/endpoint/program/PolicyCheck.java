@@ -27,7 +27,6 @@ import weave.linux.bpf.StackAllocator;
 
 /** The stage that evaluates the compiled policies. Without policy it writes nothing. */
 final class PolicyCheck {
-
     private PolicyCheck() {}
 
     /**

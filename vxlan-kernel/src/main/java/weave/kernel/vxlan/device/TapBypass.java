@@ -34,7 +34,6 @@ import weave.linux.bpf.BpfProgram;
  * TAP, and port programs then pass frames to the bridge.
  */
 final class TapBypass implements MacMirror, AutoCloseable {
-
     /** Frames of further addresses cross the bridge. */
     static final int MACS_MAX = 16_384;
 

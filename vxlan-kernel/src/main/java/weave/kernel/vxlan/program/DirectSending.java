@@ -48,7 +48,6 @@ import weave.linux.socket.SocketConstants;
  * or are too long, and all after the {@link BypassLease}.
  */
 final class DirectSending {
-
     private static final int IP = Ethernet.HEADER_LENGTH;
     private static final int UDP = IP + Ipv4.HEADER_LENGTH_MIN;
     private static final int VXLAN = UDP + Udp.HEADER_LENGTH;
