@@ -105,7 +105,10 @@ public final class NftSets {
         if (elements.stream().anyMatch(one -> one.key().length != key.length || one.isRange())) {
             return Optional.empty();
         }
-        boolean hasIntervals = elements.stream().anyMatch(NftElement::isIntervalEnd);
+        // An interval that reaches the last key has no end.
+        boolean hasIntervals =
+                kinds.apply(set) == NftSetKind.INTERVALS
+                        || elements.stream().anyMatch(NftElement::isIntervalEnd);
         Predicate<NftElement> holdsKey =
                 one -> hasIntervals ? !one.isIntervalEnd() : Arrays.equals(one.key(), key);
         Optional<NftElement> floor =
