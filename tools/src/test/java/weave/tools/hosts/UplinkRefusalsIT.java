@@ -62,6 +62,17 @@ class UplinkRefusalsIT {
     }
 
     @Test
+    void shouldAskForTheUplinkWhenTheDefaultRouteHasSeveralNextHops() {
+        String nextHop = " nexthop dev eth0 onlink via 192.0.2.";
+        host.namespace().ip("route add default" + nextHop + 1 + nextHop + 2);
+        try {
+            assertRefused("no default route with a single next hop", XDP);
+        } finally {
+            host.namespace().ip("route del default");
+        }
+    }
+
+    @Test
     void shouldNameTheProgramOfSomebodyElseAndTakeItOffWhenTold() throws Exception {
         String link = host.namespace().ip("-o link show eth0");
         int index = Integer.parseInt(link.split(":")[0]);

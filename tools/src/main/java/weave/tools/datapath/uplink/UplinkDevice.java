@@ -96,8 +96,9 @@ public final class UplinkDevice {
                     .map(paths -> paths.getFirst().link())
                     .orElseThrow(() ->
                             new HostException(
-                                    "--datapath=xdp: there is no default route to select the uplink"
-                                            + " from; set --uplink=<interface>"));
+                                    "--datapath=xdp: there is no default route with a single next"
+                                            + " hop to select the uplink from; set"
+                                            + " --uplink=<interface>"));
         }
     }
 
