@@ -20,7 +20,7 @@ import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfMapDescription;
 import weave.linux.bpf.Struct;
 
-/** The maps of the endpoint programs. */
+/** The maps of the endpoint programs. {@link EndpointMaps} groups them by their order. */
 public enum Table {
     STATE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, State.LAYOUT, 1),
     CONNECTIONS(BPF_MAP_TYPE_HASH, ConnectionKey.LAYOUT, Connection.LAYOUT, Connection.ENTRIES),
