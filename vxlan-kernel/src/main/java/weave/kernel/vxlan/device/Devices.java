@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import weave.kernel.attach.ProgramAttacher;
 import weave.kernel.attach.ProgramKeeper;
 import weave.kernel.attach.ProgramSlot;
@@ -25,6 +26,7 @@ import weave.linux.bpf.Bpf;
 import weave.linux.bpf.BpfCode;
 import weave.linux.bpf.BpfConstants;
 import weave.linux.bpf.BpfProgram;
+import weave.linux.bpf.BpfProgramDescription;
 
 /** The network devices of the datapath and the BPF programs on them. Used by one thread. */
 public final class Devices implements AutoCloseable {
@@ -160,8 +162,21 @@ public final class Devices implements AutoCloseable {
     /** The ids of the maps of the program that a bridge's daemon has left on a VXLAN device. */
     private static Optional<List<Integer>> mapsOf(
             ProgramAttacher attacher, Link device, String filterName) {
-        Optional<BpfProgram> program = attacher.findFilter(device, slot(INBOUND, filterName));
-        return ProgramAttacher.describeAndClose(program).map(found -> found.mapIds());
+        return programOf(attacher, device, INBOUND, filterName).map(found -> found.mapIds());
+    }
+
+    /** Compares the name: without TCX, a foreign port has its bypass program in the same slot. */
+    private static Optional<BpfProgramDescription> programOf(
+            ProgramAttacher attacher, Link device, String name, String filterName) {
+        Optional<BpfProgram> program = attacher.findFilter(device, slot(name, filterName));
+        return ProgramAttacher.describeAndClose(program).filter(found -> found.name().equals(name));
+    }
+
+    /** Kind and name prove nothing, as an operator's port or uplink may have the same. */
+    private static boolean isOwn(ProgramAttacher attacher, Link link, String filterName) {
+        return (link.kind().equals(VXLAN) || isStandIn(link))
+                && Stream.of(INBOUND, DELIVERY, STAND_IN)
+                        .anyMatch(name -> programOf(attacher, link, name, filterName).isPresent());
     }
 
     /** Looks up the plain device, which gets the packets that are steered. */
@@ -295,32 +310,31 @@ public final class Devices implements AutoCloseable {
     public static Optional<List<Integer>> mapsLeft(String bridge) {
         try (Links links = new Links();
                 ProgramAttacher attacher = new ProgramAttacher()) {
-            // The program on the plain device uses only some of the maps.
             return links.all().stream()
                     .filter(link -> link.kind().equals(VXLAN))
-                    .filter(link -> !link.name().endsWith(PLAIN_SUFFIX))
                     .flatMap(link -> mapsOf(attacher, link, filterName(bridge)).stream())
                     .findFirst();
         }
     }
 
     /**
-     * Removes everything that any process has left for a bridge: programs, and the VXLAN devices
-     * and the stand-in that had them. The idle programs of a {@link SleeveBypass} stay. Returns how
-     * many links had a program.
+     * Removes everything that any process has left for a bridge: programs, its own VXLAN devices
+     * and the stand-in. The idle programs of a {@link SleeveBypass} stay. Returns how many links
+     * had a program.
      */
     public static int removeAll(String bridge) {
         try (Links links = new Links();
                 ProgramAttacher attacher = new ProgramAttacher()) {
             GuestPrograms guests = new GuestPrograms(attacher, filterName(bridge));
-            List<Link> had = detachAll(guests, links.all());
+            List<Link> all = links.all();
+            List<Link> own =
+                    all.stream().filter(link -> isOwn(attacher, link, filterName(bridge))).toList();
+            List<Link> had = detachAll(guests, all);
             // A TAP that is handed over may have its program at TCX.
             had.forEach(link -> attacher.detach(link, slot(FROM_BRIDGE, filterName(bridge))));
             // All programs go first: as soon as a device is deleted, somebody else may get its
             // port.
-            had.stream()
-                    .filter(link -> link.kind().equals(VXLAN) || isStandIn(link))
-                    .forEach(links::delete);
+            own.forEach(links::delete);
             return had.size();
         }
     }
