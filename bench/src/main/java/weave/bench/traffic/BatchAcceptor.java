@@ -2,7 +2,6 @@ package weave.bench.traffic;
 
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -39,18 +38,22 @@ final class BatchAcceptor implements AutoCloseable {
         for (ServerSocketChannel listener : listeners) {
             listener.configureBlocking(false);
         }
-        while (!isClosed) {
-            for (ServerSocketChannel listener : listeners) {
-                drain(listener);
+        try (AcceptedConnections connections = new AcceptedConnections()) {
+            while (!isClosed) {
+                for (ServerSocketChannel listener : listeners) {
+                    drain(listener, connections);
+                }
+                Patience.pause(INTERVAL);
             }
-            Patience.pause(INTERVAL);
         }
         return null;
     }
 
-    private static void drain(ServerSocketChannel listener) throws IOException {
-        for (SocketChannel next = listener.accept(); next != null; next = listener.accept()) {
-            next.close();
+    private static void drain(ServerSocketChannel listener, AcceptedConnections connections)
+            throws IOException {
+        boolean mayHaveMore = true;
+        while (mayHaveMore) {
+            mayHaveMore = connections.accept(listener);
         }
     }
 

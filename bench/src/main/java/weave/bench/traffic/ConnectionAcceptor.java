@@ -23,9 +23,9 @@ final class ConnectionAcceptor implements Responder {
 
     private Void run() throws IOException {
         Affinity.pinToLast();
-        try {
+        try (AcceptedConnections connections = new AcceptedConnections()) {
             for (int i = 0; ; i = (i + 1) % listeners.size()) {
-                listeners.get(i).accept().close();
+                connections.accept(listeners.get(i));
             }
         } catch (ClosedChannelException _) {
             return null;
