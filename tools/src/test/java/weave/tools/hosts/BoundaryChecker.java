@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import weave.linux.bpf.Bpf;
 import weave.testkit.Await;
 import weave.tools.hosts.BoundaryModel.Admission;
 import weave.tools.hosts.BoundaryModel.Agent;
@@ -125,8 +126,13 @@ final class BoundaryChecker {
 
     /** The packets are the check: they are also sent if the daemon stays behind the agent. */
     private void sendBesideAgents(boolean isFast) {
-        for (Agent place : List.of(Agent.AFTER, Agent.BEFORE)) {
-            try (MonitoringAgent agent = new MonitoringAgent(lab.host)) {
+        List<Agent> places = new ArrayList<>(List.of(Agent.AFTER, Agent.BEFORE));
+        if (Bpf.hasTcx()) {
+            places.add(Agent.FILTER_AFTER_TCX);
+        }
+        for (Agent place : places) {
+            boolean usesFilters = place == Agent.FILTER_AFTER_TCX || !Bpf.hasTcx();
+            try (MonitoringAgent agent = new MonitoringAgent(lab.host, usesFilters)) {
                 agent.attachBesideDaemon(place == Agent.BEFORE);
                 long deadline = System.nanoTime() + Host.SOON.toNanos();
                 while (!agent.hidden().isEmpty() && System.nanoTime() < deadline) {

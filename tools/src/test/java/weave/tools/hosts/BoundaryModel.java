@@ -99,7 +99,10 @@ final class BoundaryModel {
     enum Agent {
         NONE,
         AFTER,
-        BEFORE
+        BEFORE,
+
+        /** As a tc filter, which a kernel with TCX runs after all TCX programs. */
+        FILTER_AFTER_TCX
     }
 
     enum Receiver {

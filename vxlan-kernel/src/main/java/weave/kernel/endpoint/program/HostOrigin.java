@@ -88,8 +88,9 @@ final class HostOrigin {
 
     /**
      * At a container's port, for a frame whose tag a tc filter at the bridge device may have
-     * erased. Without an arrival interface, only a fragment can have entered by another way. A
-     * flooded copy has no socket any more, and stays foreign.
+     * erased. The frame has no backup if the program at that device has not run, and is then
+     * classified here. A fragment, which can have entered by another way, stays foreign, as does a
+     * flooded copy, which has no socket any more.
      */
     static void tagAgain(Pipeline pipeline, HostIdentity host, Location arrival) {
         Label done = new Label("origin tagged again");
@@ -103,8 +104,9 @@ final class HostOrigin {
                         PortHandover.DIRECT)) {
             pipeline.jumpIf(tag, EQUAL, intact, done);
         }
-        requireUnfragmented(pipeline, done);
         requireOwnMac(pipeline, done);
+        TagBackup.restoreHostTag(pipeline, done);
+        requireUnfragmented(pipeline, done);
         tag(pipeline, host, arrival, done);
         pipeline.asm.label(done);
     }
