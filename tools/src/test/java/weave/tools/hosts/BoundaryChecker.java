@@ -43,6 +43,9 @@ final class BoundaryChecker {
     /** Zero after a lost control: the run has failed, and only looks for forbidden arrivals. */
     private Duration patience = Host.SOON;
 
+    /** The number of the first probe whose arrival still counts. */
+    private int firstJudged;
+
     private record Probe(State state, Case sent, Receiver receiver) {
         Verdict verdict() {
             return BoundaryModel.verdict(state, sent, receiver);
@@ -107,6 +110,9 @@ final class BoundaryChecker {
             lab.setBridgeNetfilter(hasNetfilter);
             // Each password and each setting of netfilter occurs with and without tiers.
             boolean hasTiers = hasNetfilter != (admission == Admission.PASSWORD);
+            if (!hasTiers) {
+                ignoreLateProbes();
+            }
             lab.setTiers(hasTiers);
             try (BulkStreams _ = lab.startStreams(admission, isFast)) {
                 send(new State(Daemon.RUNNING, hasNetfilter, admission, isFast, hasTiers));
@@ -133,6 +139,10 @@ final class BoundaryChecker {
         for (Agent place : places) {
             boolean usesFilters = place == Agent.FILTER_AFTER_TCX || !Bpf.hasTcx();
             try (MonitoringAgent agent = new MonitoringAgent(lab.host, usesFilters)) {
+                if (place == Agent.BEFORE) {
+                    // Policy lapses until the daemon has overtaken the agent.
+                    ignoreLateProbes();
+                }
                 agent.attachBesideDaemon(place == Agent.BEFORE);
                 long deadline = System.nanoTime() + Host.SOON.toNanos();
                 while (!agent.hidden().isEmpty() && System.nanoTime() < deadline) {
@@ -142,6 +152,15 @@ final class BoundaryChecker {
                 assertTrue(agent.frames() > 0, "the agent runs");
             }
         }
+    }
+
+    /**
+     * Before a step that allows more. No control waits for a probe that takes a slower path, such
+     * as a VLAN frame in Open vSwitch's upcall queue, so it can arrive after that step.
+     */
+    private void ignoreLateProbes() {
+        lab.collect(this::arrived);
+        firstJudged = probes.size();
     }
 
     private void joinAndRevoke(boolean hasKernel) throws Exception {
@@ -244,7 +263,8 @@ final class BoundaryChecker {
     }
 
     private void arrived(Receiver receiver, int number) {
-        if (number >= 0 && number < probes.size() && probes.get(number).receiver == receiver) {
+        boolean isJudged = number >= firstJudged && number < probes.size();
+        if (isJudged && probes.get(number).receiver == receiver) {
             arrived.set(number);
             if (probes.get(number).verdict() == Verdict.BLOCKED) {
                 note("forbidden", probes.get(number));

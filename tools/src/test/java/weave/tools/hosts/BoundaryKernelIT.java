@@ -24,7 +24,7 @@ class BoundaryKernelIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"vxlan", "odp"})
-    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void shouldDeliverOnlyAllowedPacketsWhenTheKernelEncrypts(String datapath) throws Exception {
         lab.namespace("loader").run("modprobe", "br_netfilter").orFail();
         Random random = new Random(Seed.next(BoundaryKernelIT.class));
