@@ -584,7 +584,6 @@ static void print_linux_bpf(void)
     CONSTANT(BPF_FUNC_skb_change_type);
     CONSTANT(BPF_FUNC_get_hash_recalc);
     CONSTANT(BPF_FUNC_skb_pull_data);
-    CONSTANT(BPF_FUNC_set_hash_invalid);
     CONSTANT(BPF_FUNC_skb_change_head);
     CONSTANT(BPF_FUNC_skb_adjust_room);
     CONSTANT(BPF_FUNC_xdp_adjust_head);

@@ -2,7 +2,6 @@ package weave.kernel.endpoint.program;
 
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_get_hash_recalc;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_set_hash;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_set_hash_invalid;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
@@ -36,6 +35,9 @@ final class TagBackup {
     private static final Location PRIORITY = ProgramWriter.context(SkBuff.PRIORITY_OFFSET);
     private static final Location HASH = ProgramWriter.context(SkBuff.HASH_OFFSET);
     private static final Location TAG = ProgramWriter.context(SkBuff.TC_INDEX_OFFSET);
+
+    /** The number of the helper {@code bpf_set_hash_invalid}. */
+    private static final int SET_HASH_INVALID = 41;
 
     private TagBackup() {}
 
@@ -113,7 +115,7 @@ final class TagBackup {
 
     /** Leaves the hash of the frame's addresses and ports in R0. */
     private static void computeFlowHash(Pipeline pipeline) {
-        pipeline.asm.mov(R1, R6).call(BPF_FUNC_set_hash_invalid);
+        pipeline.asm.mov(R1, R6).call(SET_HASH_INVALID);
         pipeline.asm.mov(R1, R6).call(BPF_FUNC_get_hash_recalc);
     }
 }
