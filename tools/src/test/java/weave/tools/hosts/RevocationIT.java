@@ -241,8 +241,9 @@ class RevocationIT {
 
     private void awaitMesh() {
         for (Host host : hosts()) {
-            host.awaitCarriedBy(
-                    overlay, hosts().stream().filter(one -> one != host).toArray(Host[]::new));
+            Host[] others = hosts().stream().filter(one -> one != host).toArray(Host[]::new);
+            host.awaitCarriedBy(overlay, others);
+            MeshRoutes.awaitDirect(host, others);
         }
     }
 

@@ -84,8 +84,9 @@ abstract class UnattendedCases {
         start(hosts.getFirst());
         hosts.stream().skip(1).forEach(host -> start(host, hosts.getFirst()));
         for (Host host : hosts) {
-            host.awaitCarriedBy(
-                    "fastdp", hosts.stream().filter(one -> one != host).toArray(Host[]::new));
+            Host[] others = hosts.stream().filter(one -> one != host).toArray(Host[]::new);
+            host.awaitCarriedBy("fastdp", others);
+            MeshRoutes.awaitDirect(host, others);
         }
         return hosts;
     }
