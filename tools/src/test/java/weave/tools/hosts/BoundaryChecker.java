@@ -43,12 +43,30 @@ final class BoundaryChecker {
     /** Zero after a lost control: the run has failed, and only looks for forbidden arrivals. */
     private Duration patience = Host.SOON;
 
-    /** The number of the first probe whose arrival still counts. */
+    /**
+     * The number of the first probe whose arrival still counts. No control waits for a probe that
+     * takes a slower path, such as Open vSwitch's upcall queue, so it can arrive in the next state.
+     */
     private int firstJudged;
+
+    /** Earlier probes that arrive now may have met the policies without their tiers. */
+    private int firstAfterTiers;
 
     private record Probe(State state, Case sent, Receiver receiver) {
         Verdict verdict() {
             return BoundaryModel.verdict(state, sent, receiver);
+        }
+
+        boolean isBlockedWithoutTiers() {
+            State without =
+                    new State(
+                            state.daemon(),
+                            state.hasBridgeNetfilter(),
+                            state.admission(),
+                            state.isFast(),
+                            false,
+                            state.agent());
+            return BoundaryModel.verdict(without, sent, receiver) == Verdict.BLOCKED;
         }
     }
 
@@ -111,7 +129,8 @@ final class BoundaryChecker {
             // Each password and each setting of netfilter occurs with and without tiers.
             boolean hasTiers = hasNetfilter != (admission == Admission.PASSWORD);
             if (!hasTiers) {
-                ignoreLateProbes();
+                lab.collect(this::arrived);
+                firstAfterTiers = probes.size();
             }
             lab.setTiers(hasTiers);
             try (BulkStreams _ = lab.startStreams(admission, isFast)) {
@@ -137,11 +156,14 @@ final class BoundaryChecker {
             places.add(Agent.FILTER_AFTER_TCX);
         }
         for (Agent place : places) {
-            boolean usesFilters = place == Agent.FILTER_AFTER_TCX || !Bpf.hasTcx();
-            try (MonitoringAgent agent = new MonitoringAgent(lab.host, usesFilters)) {
+            try (MonitoringAgent agent =
+                    place == Agent.FILTER_AFTER_TCX
+                            ? new MonitoringAgent(lab.host, true)
+                            : new MonitoringAgent(lab.host)) {
                 if (place == Agent.BEFORE) {
                     // Policy lapses until the daemon has overtaken the agent.
-                    ignoreLateProbes();
+                    lab.collect(this::arrived);
+                    firstJudged = probes.size();
                 }
                 agent.attachBesideDaemon(place == Agent.BEFORE);
                 long deadline = System.nanoTime() + Host.SOON.toNanos();
@@ -152,15 +174,6 @@ final class BoundaryChecker {
                 assertTrue(agent.frames() > 0, "the agent runs");
             }
         }
-    }
-
-    /**
-     * Before a step that allows more. No control waits for a probe that takes a slower path, such
-     * as a VLAN frame in Open vSwitch's upcall queue, so it can arrive after that step.
-     */
-    private void ignoreLateProbes() {
-        lab.collect(this::arrived);
-        firstJudged = probes.size();
     }
 
     private void joinAndRevoke(boolean hasKernel) throws Exception {
@@ -266,8 +279,10 @@ final class BoundaryChecker {
         boolean isJudged = number >= firstJudged && number < probes.size();
         if (isJudged && probes.get(number).receiver == receiver) {
             arrived.set(number);
-            if (probes.get(number).verdict() == Verdict.BLOCKED) {
-                note("forbidden", probes.get(number));
+            Probe probe = probes.get(number);
+            if (probe.verdict() == Verdict.BLOCKED
+                    && (number >= firstAfterTiers || probe.isBlockedWithoutTiers())) {
+                note("forbidden", probe);
             }
         }
     }

@@ -4,10 +4,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.InKernelLab;
 import weave.testkit.Seed;
 import weave.testkit.Soak;
@@ -15,17 +14,20 @@ import weave.tools.hosts.BoundaryModel.Case;
 import weave.tools.hosts.BoundaryModel.Route;
 import weave.tools.hosts.BoundaryPacket.Payload;
 
-/** {@link BoundaryIT} on Linux 6.1, which has ESP and Open vSwitch, and no TCX. */
+/** {@link BoundaryIT} on Linux 6.1, which has ESP and no TCX. */
 @Soak
 @Tag("by-name")
 @InKernelLab
 class BoundaryKernelIT {
     @RegisterExtension final Lab lab = new Lab();
 
-    @ParameterizedTest
-    @ValueSource(strings = {"vxlan", "odp"})
+    @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
-    void shouldDeliverOnlyAllowedPacketsWhenTheKernelEncrypts(String datapath) throws Exception {
+    void shouldDeliverOnlyAllowedPacketsWhenTheKernelEncrypts() throws Exception {
+        check(lab, "vxlan");
+    }
+
+    static void check(Lab lab, String datapath) throws Exception {
         lab.namespace("loader").run("modprobe", "br_netfilter").orFail();
         Random random = new Random(Seed.next(BoundaryKernelIT.class));
         List<Case> all =
