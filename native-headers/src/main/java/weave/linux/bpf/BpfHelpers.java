@@ -20,9 +20,12 @@ public final class BpfHelpers {
     public static final int BPF_FUNC_skb_set_tunnel_key = 21;
     public static final int BPF_FUNC_redirect = 23;
     public static final int BPF_FUNC_skb_load_bytes = 26;
+    public static final int BPF_FUNC_csum_diff = 28;
     public static final int BPF_FUNC_skb_change_type = 32;
     public static final int BPF_FUNC_get_hash_recalc = 34;
+    public static final int BPF_FUNC_skb_change_tail = 38;
     public static final int BPF_FUNC_skb_pull_data = 39;
+    public static final int BPF_FUNC_set_hash_invalid = 41;
     public static final int BPF_FUNC_skb_change_head = 43;
     public static final int BPF_FUNC_xdp_adjust_head = 44;
     public static final int BPF_FUNC_get_socket_cookie = 46;

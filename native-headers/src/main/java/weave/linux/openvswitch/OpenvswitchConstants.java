@@ -60,6 +60,11 @@ public final class OpenvswitchConstants {
 
     public static final int OVS_ACTION_ATTR_OUTPUT = 1;
     public static final int OVS_ACTION_ATTR_SET = 3;
+    public static final int OVS_ACTION_ATTR_CHECK_PKT_LEN = 21;
+
+    public static final int OVS_CHECK_PKT_LEN_ATTR_PKT_LEN = 1;
+    public static final int OVS_CHECK_PKT_LEN_ATTR_ACTIONS_IF_GREATER = 2;
+    public static final int OVS_CHECK_PKT_LEN_ATTR_ACTIONS_IF_LESS_EQUAL = 3;
 
     public static final int OVS_PACKET_CMD_MISS = 1;
     public static final int OVS_PACKET_CMD_ACTION = 2;

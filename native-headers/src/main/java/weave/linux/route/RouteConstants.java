@@ -6,6 +6,9 @@ package weave.linux.route;
  */
 public final class RouteConstants {
     public static final int RTM_GETRULE = 34;
+    public static final int RTNLGRP_NEXTHOP = 32;
+    public static final int RTM_NEWNEXTHOP = 104;
+    public static final int RTM_DELNEXTHOP = 105;
     public static final int RTM_GETNEXTHOP = 106;
     public static final int RTM_F_LOOKUP_TABLE = 0x1000;
     public static final int RTM_F_FIB_MATCH = 0x2000;

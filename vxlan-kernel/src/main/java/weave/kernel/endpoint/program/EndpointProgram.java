@@ -132,6 +132,7 @@ public final class EndpointProgram {
         HostOrigin.tag(pipeline, host, arrival, pipeline.hasPolicy ? known : forward);
         if (pipeline.hasPolicy) {
             asm.label(known);
+            pipeline.jumpUnlessAtBridgeDevice(forward);
             TagBackup.saveHostTag(pipeline, arrival);
             GuestFrames.select(pipeline, host, arrival, forward);
         }

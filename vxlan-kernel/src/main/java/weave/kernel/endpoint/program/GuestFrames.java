@@ -21,12 +21,13 @@ import weave.linux.socket.SocketConstants;
 final class GuestFrames {
     private GuestFrames() {}
 
-    /** Continues for a guest's frame, and jumps to {@code other} for the rest. */
+    /**
+     * At the bridge device: continues for a guest's frame, and jumps to {@code other} for the rest.
+     */
     static void select(Pipeline pipeline, HostIdentity host, Location arrival, Label other) {
         BpfAssembler asm = pipeline.asm;
         Label guest = new Label("frame of a guest");
         Label foreign = new Label("no socket of this namespace");
-        pipeline.jumpUnlessAtBridgeDevice(other);
         Location tag = ProgramWriter.context(SkBuff.TC_INDEX_OFFSET);
         pipeline.jumpIf(tag, EQUAL, HostOrigin.socketTag(pipeline.maps), other);
         if (host.namespaceCookie().isPresent()) {

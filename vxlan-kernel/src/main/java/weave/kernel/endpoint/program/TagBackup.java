@@ -2,6 +2,7 @@ package weave.kernel.endpoint.program;
 
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_get_hash_recalc;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_set_hash;
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_set_hash_invalid;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
@@ -35,9 +36,6 @@ final class TagBackup {
     private static final Location PRIORITY = ProgramWriter.context(SkBuff.PRIORITY_OFFSET);
     private static final Location HASH = ProgramWriter.context(SkBuff.HASH_OFFSET);
     private static final Location TAG = ProgramWriter.context(SkBuff.TC_INDEX_OFFSET);
-
-    /** The number of the helper {@code bpf_set_hash_invalid}. */
-    private static final int SET_HASH_INVALID = 41;
 
     private TagBackup() {}
 
@@ -91,7 +89,6 @@ final class TagBackup {
     static void saveHostTag(Pipeline pipeline, Location arrival) {
         Label done = new Label("host's tag saved");
         pipeline.jumpIf(arrival, NOT_EQUAL, 0, done);
-        pipeline.jumpUnlessAtBridgeDevice(done);
         computeFlowHash(pipeline);
         pipeline.asm.load(R2, TAG).xor32(R2, R0).mov(R1, R6).call(BPF_FUNC_set_hash).label(done);
     }
@@ -115,7 +112,7 @@ final class TagBackup {
 
     /** Leaves the hash of the frame's addresses and ports in R0. */
     private static void computeFlowHash(Pipeline pipeline) {
-        pipeline.asm.mov(R1, R6).call(SET_HASH_INVALID);
+        pipeline.asm.mov(R1, R6).call(BPF_FUNC_set_hash_invalid);
         pipeline.asm.mov(R1, R6).call(BPF_FUNC_get_hash_recalc);
     }
 }
