@@ -2,6 +2,8 @@ package weave.kernel.uplink;
 
 import static weave.linux.netlink.RtnetlinkConstants.RTN_UNICAST;
 import static weave.linux.netlink.RtnetlinkConstants.RT_TABLE_MAIN;
+import static weave.linux.route.FibRuleConstants.FRA_DSCP;
+import static weave.linux.route.FibRuleConstants.FRA_SPORT_RANGE;
 import static weave.linux.socket.SocketConstants.AF_INET;
 import static weave.linux.socket.SocketConstants.AF_INET6;
 
@@ -9,12 +11,17 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import weave.core.frame.Ipv4;
+import weave.kernel.netlink.AttributeReader;
+import weave.kernel.netlink.NetlinkMessage;
 import weave.kernel.route.Fib;
 import weave.kernel.route.FibEntry;
 import weave.kernel.route.FibHop;
 import weave.kernel.route.RouteLookup;
 import weave.linux.LinuxException;
+import weave.linux.netlink.Rtmsg;
 
 /**
  * Finds the paths by which packets leave the opening thread's network namespace. Each method takes
@@ -42,21 +49,55 @@ public final class UplinkResolver implements AutoCloseable {
      */
     public List<UplinkPath> paths(
             InetAddress destination, Optional<InetAddress> source, DeviceGraph devices) {
-        Optional<FibEntry> selected = fib.lookUp(new RouteLookup(destination, source));
+        return paths(() -> new RouteLookup(destination, source), devices);
+    }
+
+    /** The same for the tunnel's UDP packets to a port, by which a routing rule may select. */
+    public List<UplinkPath> paths(
+            InetAddress destination,
+            Optional<InetAddress> source,
+            int udpPort,
+            DeviceGraph devices) {
+        return paths(
+                () ->
+                        new RouteLookup(destination, source)
+                                .withFlow(0, Ipv4.PROTOCOL_UDP, 0, udpPort),
+                devices);
+    }
+
+    /**
+     * Whether an IPv4 routing rule selects by source port or DSCP, which differ between the flows
+     * in a tunnel. It costs a dump of the rules.
+     */
+    public boolean hasRulesByFlow() {
+        return fib.rules(AF_INET).anyMatch(UplinkResolver::selectsByFlow);
+    }
+
+    private static boolean selectsByFlow(NetlinkMessage rule) {
+        AttributeReader attributes = rule.attributes(Rtmsg.SIZE);
+        while (attributes.next()) {
+            if (attributes.type() == FRA_SPORT_RANGE || attributes.type() == FRA_DSCP) {
+                return true;
+            }
+        }
+        return Rtmsg.rtm_tos(rule.memory(), rule.body(Rtmsg.SIZE)) != 0;
+    }
+
+    private List<UplinkPath> paths(Supplier<RouteLookup> lookups, DeviceGraph devices) {
+        Optional<FibEntry> selected = fib.lookUp(lookups.get());
         if (selected.isEmpty()) {
             return List.of();
         }
         FibHop first = selected.get().hop();
         List<UplinkPath> paths = new ArrayList<>();
         path(selected.get(), first, devices).ifPresent(paths::add);
-        Optional<FibEntry> entry = fib.lookUp(new RouteLookup(destination, source).forEntry());
+        Optional<FibEntry> entry = fib.lookUp(lookups.get().forEntry());
         List<FibHop> hops = entry.map(fib::nextHops).orElse(List.of());
         // A single next hop differs from the selected one after a redirect, or if it is local.
         if (hops.size() > 1) {
             for (FibHop hop : hops) {
                 if (!hop.isDead() && !isSame(hop, first)) {
-                    RouteLookup lookup = new RouteLookup(destination, source);
-                    alternative(lookup, entry.get(), hop, devices).ifPresent(paths::add);
+                    alternative(lookups.get(), entry.get(), hop, devices).ifPresent(paths::add);
                 }
             }
         }

@@ -35,6 +35,7 @@ import weave.linux.LinuxException;
 final class Uplinks implements AutoCloseable {
     private static final int NO_PORT = 0;
     private static final String LOOK_UP = "look up routes to neighbours";
+    private static final String BY_FLOW = "ECMP or a routing rule chooses a route for each flow";
 
     private final VxlanConfig config;
     private final Devices devices;
@@ -59,6 +60,12 @@ final class Uplinks implements AutoCloseable {
 
     /** The links for direct routing, by neighbour. */
     private final Map<Long, NeighbourLink> onLink = new ConcurrentHashMap<>();
+
+    /** The addresses of the neighbours whose frames must pass the IP stack for {@link #BY_FLOW}. */
+    private final Map<Long, String> routedByFlow = new ConcurrentHashMap<>();
+
+    /** Not followed while there is no neighbour. */
+    private boolean hasRulesByFlow;
 
     /** Whether the kernel has taken the program and there is a plain device to steer to. */
     private boolean isPrepared;
@@ -123,7 +130,7 @@ final class Uplinks implements AutoCloseable {
     void neighbour(long peer, InetAddress ip, InetAddress localIp, int udpPort, boolean encrypted) {
         Target target = new Target(ip, localIp, udpPort, encrypted);
         Target before = targets.put(peer, target);
-        if (isEncrypted(target) || isEncrypted(before)) {
+        if (targets.size() == 1 || isEncrypted(target) || isEncrypted(before)) {
             // Other neighbours at the same address may not, or may again, be sent to directly.
             lookAtRoutes();
         } else {
@@ -134,6 +141,7 @@ final class Uplinks implements AutoCloseable {
     void forget(long peer) {
         Target before = targets.remove(peer);
         onLink.remove(peer);
+        routedByFlow.remove(peer);
         routedLinks.remove(peer);
         lead(peer, DirectWay.NONE, "");
         if (isEncrypted(before)) {
@@ -159,6 +167,10 @@ final class Uplinks implements AutoCloseable {
 
     /** Looks up the routes to all neighbours again. */
     void lookAtRoutes() {
+        if (!targets.isEmpty()) {
+            refusals.attempt(
+                    "read routing rules", () -> hasRulesByFlow = resolver.hasRulesByFlow());
+        }
         targets.keySet().forEach(this::serve);
     }
 
@@ -172,6 +184,7 @@ final class Uplinks implements AutoCloseable {
             lead(peer, DirectWay.NONE, "");
         }
         routedLinks.remove(peer);
+        routedByFlow.remove(peer);
         if (target.encrypted) {
             onLink.put(peer, NeighbourLink.none("the connection is encrypted"));
         } else if (target.ip instanceof Inet6Address) {
@@ -179,17 +192,18 @@ final class Uplinks implements AutoCloseable {
             // encapsulates.
             lead(peer, DirectWay.NONE, "");
             onLink.put(peer, NeighbourLink.none("the connection uses IPv6"));
-            refusals.attempt(LOOK_UP, () -> findPath(peer, target));
+            refusals.attempt(LOOK_UP, () -> findPaths(peer, target));
         } else {
             refusals.attempt(LOOK_UP, () -> serve(peer, target));
         }
     }
 
-    private Optional<UplinkPath> findPath(long peer, Target target) {
-        Optional<UplinkPath> path =
-                resolver.path(target.ip, source(target), DeviceGraph.of(devices.links()));
-        path.ifPresent(found -> routedLinks.put(peer, found.link().index()));
-        return path;
+    private List<UplinkPath> findPaths(long peer, Target target) {
+        List<UplinkPath> paths =
+                resolver.paths(
+                        target.ip, source(target), target.udpPort, DeviceGraph.of(devices.links()));
+        paths.stream().findFirst().ifPresent(one -> routedLinks.put(peer, one.link().index()));
+        return paths;
     }
 
     /** The index of the link that leads to an unencrypted neighbour; 0 if there is none. */
@@ -198,19 +212,26 @@ final class Uplinks implements AutoCloseable {
     }
 
     private void serve(long peer, Target target) {
+        List<UplinkPath> paths = findPaths(peer, target);
+        // The entry has one next hop, so only the IP stack can choose one for each flow.
+        boolean isByFlow = paths.size() > 1 || hasRulesByFlow;
         Optional<UplinkPath> path =
-                findPath(peer, target).filter(found -> isEthernet(found.link()));
-        if (path.isPresent() && mayLead(target) && leads(path.get(), target)) {
+                paths.stream()
+                        .findFirst()
+                        .filter(found -> !isByFlow && isEthernet(found.link()))
+                        .filter(found -> leads(found, target));
+        if (path.isPresent() && mayLead(target)) {
             lead(peer, way(target, path.get()), path.get().link().name());
         } else {
             lead(peer, DirectWay.NONE, "");
         }
-        path.map(UplinkPath::link).ifPresent(this::steer);
-        onLink.put(
-                peer,
-                path.filter(found -> leads(found, target))
-                        .map(found -> qualify(target, found))
-                        .orElse(NeighbourLink.NO_ROUTE));
+        paths.stream().map(UplinkPath::link).filter(Uplinks::isEthernet).forEach(this::steer);
+        if (isByFlow) {
+            routedByFlow.put(peer, target.ip.getHostAddress());
+            onLink.put(peer, NeighbourLink.none(BY_FLOW));
+        } else {
+            onLink.put(peer, path.map(one -> qualify(target, one)).orElse(NeighbourLink.NO_ROUTE));
+        }
     }
 
     /** Direct routing skips the IP stack as {@code DirectSending} does, and has no outer header. */
@@ -306,7 +327,11 @@ final class Uplinks implements AutoCloseable {
                         .distinct()
                         .sorted()
                         .map(name -> "from containers straight to " + name);
-        return Stream.concat(from, to).toList();
+        Stream<String> byFlow =
+                routedByFlow.values().stream()
+                        .sorted()
+                        .map(ip -> "by the IP stack to " + ip + ": " + BY_FLOW);
+        return Stream.of(from, to, byFlow).flatMap(lines -> lines).toList();
     }
 
     /**

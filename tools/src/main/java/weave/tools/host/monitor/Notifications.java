@@ -1,5 +1,7 @@
 package weave.tools.host.monitor;
 
+import static weave.linux.route.RouteConstants.RTNLGRP_NEXTHOP;
+
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -40,7 +42,6 @@ final class Notifications implements AutoCloseable {
     }
 
     private static final Duration ROUTING_PAUSE = Duration.ofMillis(250);
-    private static final int RTNLGRP_NEXTHOP = 32;
 
     private final Map<Topic, NetlinkListener> sockets = new EnumMap<>(Topic.class);
     private final Set<Topic> dirty = EnumSet.allOf(Topic.class);

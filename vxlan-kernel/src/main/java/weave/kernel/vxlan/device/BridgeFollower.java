@@ -18,6 +18,9 @@ import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV4_ROUTE;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV4_RULE;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_LINK;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_TC;
+import static weave.linux.route.RouteConstants.RTM_DELNEXTHOP;
+import static weave.linux.route.RouteConstants.RTM_NEWNEXTHOP;
+import static weave.linux.route.RouteConstants.RTNLGRP_NEXTHOP;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -74,6 +77,7 @@ public final class BridgeFollower implements AutoCloseable {
         events.join(RTNLGRP_IPV4_IFADDR);
         events.join(RTNLGRP_IPV4_ROUTE);
         events.join(RTNLGRP_IPV4_RULE);
+        events.join(RTNLGRP_NEXTHOP);
         events.join(FdbChange.GROUP);
         thread = Thread.ofPlatform().daemon().name("weave-bridge-follower").unstarted(this::run);
     }
@@ -111,7 +115,14 @@ public final class BridgeFollower implements AutoCloseable {
     private void tell(NetlinkMessage message) {
         switch (message.type()) {
             case RTM_NEWLINK, RTM_DELLINK -> listener.linksChanged();
-            case RTM_NEWROUTE, RTM_DELROUTE, RTM_NEWADDR, RTM_DELADDR, RTM_NEWRULE, RTM_DELRULE ->
+            case RTM_NEWROUTE,
+                    RTM_DELROUTE,
+                    RTM_NEWADDR,
+                    RTM_DELADDR,
+                    RTM_NEWRULE,
+                    RTM_DELRULE,
+                    RTM_NEWNEXTHOP,
+                    RTM_DELNEXTHOP ->
                     listener.routesChanged();
             case RTM_NEWQDISC, RTM_DELQDISC, RTM_NEWTFILTER, RTM_DELTFILTER ->
                     listener.controlChanged(
