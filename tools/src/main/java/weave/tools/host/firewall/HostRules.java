@@ -58,6 +58,12 @@ public record HostRules(
                     "-m conntrack --ctstate NEW -m comment --comment \"kubernetes [a-z -]+\""
                             + " -j KUBE-(SERVICES|EXTERNAL-SERVICES|PROXY-FIREWALL)");
     private static final String UNMARKED = "weave";
+    private static final String ACCEPT_REPLIES =
+            " -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT";
+    private static final String UNLESS_ESTABLISHED =
+            " -m conntrack ! --ctstate RELATED,ESTABLISHED";
+    private static final String BLOCK_CONTROL_PORT =
+            " -m comment --comment \"Block non-local access to Weave Net control port\" -j DROP";
 
     /** Docker's bridge and its address; empty for IPv6, whose rules cover all its addresses. */
     record DockerBridge(String name, String address) {}
@@ -131,10 +137,7 @@ public record HostRules(
             input.add(toHost + " udp dport " + (overlayPort + 1) + " drop");
         }
         if (controlPort != 0) {
-            input.add(
-                    "iifname != \"lo\" ip daddr 127.0.0.1 tcp dport "
-                            + controlPort
-                            + " ct state & (established | related) == 0 drop");
+            input.add("iifname != \"lo\" ip daddr 127.0.0.1 tcp dport " + controlPort + " drop");
         }
         return new NftTable(NftTable.Kind.HOST, family, bridge)
                 .chain("input", "filter hook input priority 0", input);
@@ -197,9 +200,40 @@ public record HostRules(
         return rule.endsWith(" -j " + DOCKER_USER);
     }
 
-    /** The jump to the operator's chain is possible only once Docker has created that. */
-    static boolean canBeAdded(String rule, SavedRules saved) {
-        return !isDockerUserJump(rule) || saved.hasChain(DOCKER_USER);
+    /**
+     * Whether a rule in another's chain is due. The jump to the operator's chain is possible only
+     * once Docker has created that. Rules that switch on conntrack or NAT for all of the host's
+     * packets wait until they have an effect.
+     *
+     * @param own our chains in that table, with their rules
+     */
+    static boolean canBeAdded(String rule, SavedRules saved, Map<String, List<String>> own) {
+        if (isDockerUserJump(rule)) {
+            return saved.hasChain(DOCKER_USER);
+        }
+        if (rule.endsWith(ACCEPT_REPLIES)) {
+            return !own.getOrDefault(EXPOSE, List.of()).isEmpty() || mayDrop(saved, rule);
+        }
+        if (rule.equals("-j " + WEAVE)) {
+            return !own.getOrDefault(WEAVE, List.of()).isEmpty();
+        }
+        if (rule.endsWith(BLOCK_CONTROL_PORT)) {
+            // The form of Weave Net and of earlier releases counts, and is removed by a reset.
+            return !rule.contains(UNLESS_ESTABLISHED)
+                    && !saved.rules("INPUT").contains(withConntrack(rule));
+        }
+        return true;
+    }
+
+    /** Also true once the accepting rule is there, which then stays in its place. */
+    private static boolean mayDrop(SavedRules filter, String accepting) {
+        List<String> forward = filter.rules("FORWARD");
+        Set<String> ours = ours(filter, "filter", "FORWARD", "");
+        return filter.drops("FORWARD") || forward.contains(accepting) || !ours.containsAll(forward);
+    }
+
+    private static String withConntrack(String blocking) {
+        return blocking.replace(BLOCK_CONTROL_PORT, UNLESS_ESTABLISHED + BLOCK_CONTROL_PORT);
     }
 
     /**
@@ -292,7 +326,7 @@ public record HostRules(
         rules.add(accepting(bridge));
         rules.add("-o " + bridge + " -j " + EXPOSE);
         rules.add("-i " + bridge + " ! -o " + bridge + " -j ACCEPT");
-        rules.add("-o " + bridge + " -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT");
+        rules.add("-o " + bridge + ACCEPT_REPLIES);
         return rules;
     }
 
@@ -310,12 +344,13 @@ public record HostRules(
             rules.add("-i " + docker.name + " -p tcp -m tcp --dport 53 -j ACCEPT");
         }
         if (controlPort != 0) {
-            rules.add(
+            String blocking =
                     "-d 127.0.0.1/32 -p tcp -m tcp --dport "
                             + controlPort
-                            + " -m addrtype ! --src-type LOCAL -m conntrack ! --ctstate"
-                            + " RELATED,ESTABLISHED -m comment --comment \"Block non-local access"
-                            + " to Weave Net control port\" -j DROP");
+                            + " -m addrtype ! --src-type LOCAL"
+                            + BLOCK_CONTROL_PORT;
+            rules.add(blocking);
+            rules.add(withConntrack(blocking));
         }
         return rules;
     }

@@ -42,7 +42,9 @@ public record WantedTable(
         });
         first.forEach((chain, wanted) -> {
             List<String> rules = new ArrayList<>(HostRules.refusingJumps(saved, name, chain));
-            wanted.stream().filter(rule -> HostRules.canBeAdded(rule, saved)).forEach(rules::add);
+            wanted.stream()
+                    .filter(rule -> HostRules.canBeAdded(rule, saved, chains))
+                    .forEach(rules::add);
             List<String> present = withoutTheirs(saved.rules(chain));
             boolean atTop =
                     present.size() >= rules.size()
@@ -59,7 +61,8 @@ public record WantedTable(
         });
         last.forEach((chain, rules) -> {
             for (String rule : rules) {
-                if (!saved.rules(chain).contains(rule)) {
+                if (!saved.rules(chain).contains(rule)
+                        && HostRules.canBeAdded(rule, saved, chains)) {
                     lines.add("-A " + chain + " " + rule);
                 }
             }

@@ -33,7 +33,7 @@ class FirewallTest {
                     "-N WEAVE-CANARY",
                     "-N WEAVE-EXPOSE",
                     "-A INPUT -d 127.0.0.1/32 -p tcp -m tcp --dport 6784 -m addrtype ! --src-type"
-                            + " LOCAL -m conntrack ! --ctstate RELATED,ESTABLISHED -m comment"
+                            + " LOCAL -m comment"
                             + " --comment \"Block non-local access to Weave Net control port\" -j"
                             + " DROP",
                     "-A FORWARD -i weave -o weave -j ACCEPT",
@@ -102,6 +102,38 @@ class FirewallTest {
         assertTrue(host.run(program, "-S", "FORWARD").orFail().contains("192.0.2.1"));
         String other = program.equals("iptables-nft") ? "iptables-legacy" : "iptables-nft";
         assertFalse(host.run(other + "-save").orFail().contains("WEAVE"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"iptables-nft", "iptables-legacy"})
+    void shouldAddNoConntrackOrNatRuleWhenItWouldHaveNoEffect(String program) throws Exception {
+        host.run(program, "-A", "INPUT", "-s", "192.0.2.1", "-j", "DROP").orFail();
+        look();
+        String saved = host.run(program + "-save").orFail();
+        assertTrue(saved.contains("Block non-local access"), saved);
+        assertFalse(saved.contains("conntrack") || saved.contains("-A POSTROUTING"), saved);
+
+        host.run(program, "-P", "FORWARD", "DROP").orFail();
+        look();
+        assertEquals(FILTER.subList(0, FILTER.size() - 1), ours(program, "filter"));
+    }
+
+    @Test
+    void shouldKeepAndThenRemoveTheControlPortsRuleWhenAnEarlierReleaseWroteIt() throws Exception {
+        String earlier =
+                FILTER.get(2)
+                        .replace("LOCAL", "LOCAL -m conntrack ! --ctstate RELATED,ESTABLISHED");
+        host.run("sh", "-c", "iptables " + earlier).orFail();
+        look();
+        assertEquals(
+                List.of(earlier),
+                ours("iptables", "filter").stream().filter(it -> it.contains("INPUT")).toList());
+
+        host.call(() -> {
+            firewall.remove();
+            return null;
+        });
+        assertEquals(List.of(), ours("iptables", "filter"));
     }
 
     /** The rules as Weave Net's controller writes them, some for each of its chains. */

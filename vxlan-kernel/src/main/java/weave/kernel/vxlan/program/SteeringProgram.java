@@ -211,18 +211,24 @@ final class SteeringProgram {
      */
     private void steer() {
         findSocket();
-        Location bytes = out.stack.allocate(Integer.BYTES);
-        asm.store(bytes, network32(PLAIN_ID << VxlanLayout.VNI_SHIFT));
-        rewrite(VNI, bytes);
+        // One write for the UDP and VXLAN headers: without GRO, each segment pays for it.
+        Location bytes = out.stack.allocate(FRAME - UDP);
+        // If the host has a NAT table, the kernel takes the socket away from a packet whose source
+        // port is not the port that the socket is connected to. This socket is not connected, so
+        // its port is 0.
+        asm.store(bytes.slice(0, Short.BYTES), 0)
+                .store(bytes.slice(UDP_DESTINATION - UDP, Short.BYTES), network16(udpPort))
+                .load32(R1, R9, UDP + Udp.LENGTH_OFFSET)
+                .store(bytes.slice(Udp.LENGTH_OFFSET, Integer.BYTES), R1)
+                .store(bytes.slice(VXLAN - UDP, Integer.BYTES), network32(VxlanLayout.FLAG_VNI))
+                .store(
+                        bytes.slice(VNI - UDP, Integer.BYTES),
+                        network32(PLAIN_ID << VxlanLayout.VNI_SHIFT));
+        rewrite(UDP, bytes);
         asm.jumpIf(R0, NOT_EQUAL, 0, "release")
                 .or(R8, MARK)
                 .store32(R6, SkBuff.PRIORITY_OFFSET, R8)
-                // If the host has a NAT table, the kernel takes the socket away from a packet whose
-                // source port is not the port that the socket is connected to. This socket is not
-                // connected, so its port is 0.
-                .store(bytes, 0);
-        rewrite(UDP, bytes.slice(0, Short.BYTES));
-        asm.mov(R1, R6)
+                .mov(R1, R6)
                 .mov(R2, R7)
                 .mov(R3, 0)
                 .call(BPF_FUNC_sk_assign)
