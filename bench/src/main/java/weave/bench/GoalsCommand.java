@@ -52,8 +52,8 @@ final class GoalsCommand implements Runnable {
             description =
                     "The goals to measure: ${COMPLETION-CANDIDATES}. speed selects the four main"
                         + " goals of sleeve, kubernetes the three for Kubernetes nodes, direct the"
-                        + " four of direct routing; big-tcp, lanes, ipv6 and tiers select theirs."
-                        + " [all but those that a stronger goal has replaced]")
+                        + " four of direct routing; defaults, big-tcp, lanes, ipv6 and tiers select"
+                        + " theirs. [all but those that a stronger goal has replaced]")
     private List<String> only = List.of();
 
     @Option(

@@ -1,6 +1,7 @@
 package weave.bench.carrier;
 
 import java.util.List;
+import java.util.OptionalInt;
 import weave.bench.lab.Lab;
 import weave.bench.lab.Namespace;
 import weave.bench.lab.Side;
@@ -8,13 +9,19 @@ import weave.bench.lab.Side;
 /**
  * The kernel's own VXLAN device and a bridge on each host, as a kernel overlay without any program
  * uses them.
+ *
+ * @param mtu of the containers; empty for the largest that the link carries
  */
-public final class KernelVxlan implements Carrier {
+public record KernelVxlan(OptionalInt mtu) implements Carrier {
     /** The port of the bridge that leads to the other host. */
     public static final String DEVICE = "vx";
 
     /** The length of the IPv4, UDP, VXLAN and inner Ethernet headers in bytes. */
     private static final int OVERHEAD = 20 + 8 + 8 + 14;
+
+    public KernelVxlan() {
+        this(OptionalInt.empty());
+    }
 
     @Override
     public String name() {
@@ -30,7 +37,7 @@ public final class KernelVxlan implements Carrier {
     public Ends up(Lab lab) {
         for (Side side : Side.values()) {
             Namespace host = lab.host(side);
-            int mtu = host.mtu(Lab.UPLINK) - OVERHEAD;
+            int bytes = mtu.orElse(host.mtu(Lab.UPLINK) - OVERHEAD);
             String bridge = lab.bridge(side);
             host.ip(
                     "link add "
@@ -39,8 +46,8 @@ public final class KernelVxlan implements Carrier {
                             + Lab.hostIp(side)
                             + " remote "
                             + Lab.hostIp(side.other()));
-            host.ip("link set " + DEVICE + " mtu " + mtu + " master " + bridge + " up");
-            lab.attach(side, bridge, mtu);
+            host.ip("link set " + DEVICE + " mtu " + bytes + " master " + bridge + " up");
+            lab.attach(side, bridge, bytes);
         }
         return Ends.containers(lab);
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import weave.bench.lab.Lab;
+import weave.bench.lab.Namespace;
 import weave.bench.lab.Side;
 
 /**
@@ -27,6 +28,51 @@ public record TunedLink(String name, Carrier carrier, String program, BiConsumer
                         + " tx-udp_tnl-csum-segmentation off gro on";
         return new TunedLink(
                 name, carrier, "ethtool", (lab, side) -> lab.host(side).output(command.split(" ")));
+    }
+
+    /** The same link with an MTU of 9000. */
+    public static TunedLink jumbo(String name, Carrier carrier) {
+        return wire(name, carrier)
+                .then((lab, side) -> lab.host(side).ip("link set " + Lab.UPLINK + " mtu 9000"));
+    }
+
+    /** The same link without GRO, so that the receiver handles each frame. */
+    public static TunedLink withoutGro(String name, Carrier carrier) {
+        return wire(name, carrier)
+                .then((lab, side) ->
+                        lab.host(side).output("ethtool", "-K", Lab.UPLINK, "gro", "off"));
+    }
+
+    private TunedLink then(BiConsumer<Lab, Side> further) {
+        return new TunedLink(name, carrier, program, tune.andThen(further));
+    }
+
+    /** Two links of 500 Mbit/s, over which ECMP spreads the flows by their ports. */
+    public static TunedLink multipath(String name, Carrier carrier) {
+        return new TunedLink(name, carrier, "tc", TunedLink::addSecondLink);
+    }
+
+    private static void addSecondLink(Lab lab, Side side) {
+        Namespace host = lab.host(side);
+        if (side == Side.LEFT) {
+            host.ip("link add up1 type veth peer name up1 netns " + lab.host(Side.RIGHT).name());
+        }
+        host.ip("addr add 10.99.1." + side.number() + "/24 dev up1");
+        host.ip("link set up1 up");
+        host.output("sysctl", "-qw", "net.ipv4.fib_multipath_hash_policy=1");
+        host.output("sysctl", "-qw", "net.ipv4.conf.all.rp_filter=2");
+        host.ip(
+                "route add %1$s src %2$s nexthop via %1$s dev %3$s nexthop via 10.99.1.%4$d"
+                        .formatted(
+                                Lab.hostIp(side.other()),
+                                Lab.hostIp(side),
+                                Lab.UPLINK,
+                                side.other().number()));
+        for (String link : List.of(Lab.UPLINK, "up1")) {
+            String limit =
+                    "tc qdisc add dev " + link + " root tbf rate 500mbit burst 256k limit 4m";
+            host.output(limit.split(" "));
+        }
     }
 
     /** The link limits each UDP source port to 500 Mbit/s, as clouds limit each flow. */

@@ -156,6 +156,10 @@ public final class Goals {
                 .forEach(weaved -> addIfInstalled(TunedLink.limited(weaved), ours));
         addNodes(kernelFlags);
         addIpv6();
+        addNeeded(DefaultsGoals.ours(program, flags), ours);
+        addNeeded(DefaultsGoals.references(), references);
+        addNode(DefaultsGoals.ourNode(program, flags), ours);
+        addNode(DefaultsGoals.referenceNode(), references);
         addNeeded(TieredWeaved.ours(program, kernelFlags), ours);
         addNeeded(TieredWeaved.references(program, kernelFlags), references);
     }

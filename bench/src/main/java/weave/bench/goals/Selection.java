@@ -14,6 +14,9 @@ public final class Selection {
     /** The name for sleeve's four speed goals together. */
     public static final String SPEED = "speed";
 
+    /** The name for the goals of a new installation together. */
+    public static final String DEFAULTS = "defaults";
+
     /** The name for the goals on Kubernetes nodes together. */
     public static final String KUBERNETES = "kubernetes";
 
@@ -71,6 +74,7 @@ public final class Selection {
                 || names.contains(ALL)
                 || (names.isEmpty() && !Wanted.REPLACED.contains(goal.id()))
                 || (names.contains(BIG_TCP) && BigTcpGoals.GOALS.contains(goal))
+                || (names.contains(DEFAULTS) && DefaultsGoals.GOALS.contains(goal))
                 || (names.contains(LANES) && Wanted.LANES.contains(goal))
                 || (names.contains(TIERS) && Wanted.TIERS.contains(goal))
                 || (names.contains(SPEED) && Wanted.SPEED.contains(goal))
@@ -83,7 +87,16 @@ public final class Selection {
     public static List<String> names() {
         List<String> names =
                 new ArrayList<>(
-                        List.of(ALL, SPEED, KUBERNETES, DIRECT, BIG_TCP, LANES, IPV6, TIERS));
+                        List.of(
+                                ALL,
+                                SPEED,
+                                DEFAULTS,
+                                KUBERNETES,
+                                DIRECT,
+                                BIG_TCP,
+                                LANES,
+                                IPV6,
+                                TIERS));
         Wanted.GOALS.forEach(goal -> names.add(goal.id()));
         return names;
     }

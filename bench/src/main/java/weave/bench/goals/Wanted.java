@@ -341,7 +341,16 @@ final class Wanted {
                             figure(EngineProbe.RATE.name(), PLAIN, "M frames/s")));
 
     static final List<Goal> GOALS =
-            Stream.of(SPEED, KUBERNETES, DIRECT, BigTcpGoals.GOALS, LANES, IPV6, TIERS, OTHERS)
+            Stream.of(
+                            SPEED,
+                            DefaultsGoals.GOALS,
+                            KUBERNETES,
+                            DIRECT,
+                            BigTcpGoals.GOALS,
+                            LANES,
+                            IPV6,
+                            TIERS,
+                            OTHERS)
                     .flatMap(List::stream)
                     .toList();
 

@@ -4,6 +4,7 @@ import org.agrona.MutableDirectBuffer;
 import weave.core.forward.Verdict;
 import weave.core.frame.FrameClass;
 import weave.core.overlay.FrameSealer;
+import weave.core.sleeve.Oversize;
 import weave.core.sleeve.PathDecision;
 import weave.core.sleeve.SleeveDecoder;
 import weave.core.sleeve.SleeveEncoder;
@@ -63,8 +64,9 @@ final class EngineWork implements Work {
         long hop = egress.snapshot().nextHop(destination);
         int length = frames.length();
         int frameClass = FrameClass.of(buffer, offset, length);
-        int decision = PathDecision.decide(true, frameClass, length, mtu, false, false);
-        if (hop == destination && decision == PathDecision.SEND_DF) {
+        if (hop == destination
+                && !Oversize.exceeds(length, mtu)
+                && PathDecision.decide(frameClass, false) == SleeveLayout.DF) {
             encoder.append(SleeveLayout.DF, Names.SELF, destination, buffer, offset, length);
         }
     }

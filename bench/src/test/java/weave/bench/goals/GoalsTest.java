@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -61,6 +64,18 @@ class GoalsTest {
         assertTrue(nodes.needs("tcp", "kernel-vxlan-node"));
         assertTrue(nodes.needs("services", "kube-proxy-5000"));
         assertFalse(nodes.needs("tcp", "services-1") || nodes.needsCarrier("kernel-vxlan"));
+    }
+
+    @Test
+    void shouldUseThePackagesFlagsWhenMeasuringANewInstallation() throws IOException {
+        Path template = Path.of("../tools/src/main/package/root/usr/share/weaved/weaved.conf");
+
+        assertEquals(
+                Files.readAllLines(template).stream()
+                        .filter(line -> line.startsWith("--"))
+                        .filter(line -> !line.equals("--configure-firewall"))
+                        .toList(),
+                DefaultsGoals.FLAGS);
     }
 
     @Test

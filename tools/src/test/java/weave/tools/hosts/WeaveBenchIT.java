@@ -122,7 +122,7 @@ class WeaveBenchIT {
                 unmeasured.add(text);
             }
         }
-        assertEquals(50, goals.size());
+        assertEquals(61, goals.size());
         return unmeasured;
     }
 
