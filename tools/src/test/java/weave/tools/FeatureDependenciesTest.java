@@ -34,6 +34,7 @@ class FeatureDependenciesTest {
                     Map.entry("docker", Set.of("workload")),
                     Map.entry("cni", Set.of("workload")),
                     Map.entry("bigtcp", Set.of("workload")),
+                    Map.entry("mtu", Set.of("workload")),
                     Map.entry("routing", Set.of("workload")),
                     Map.entry("policy", Set.of("datapath", "mesh", "workload")),
                     Map.entry("flows", Set.of("datapath", "mesh", "policy", "workload")),

@@ -32,6 +32,7 @@ class HostDumpTest {
                     "AttachedContainers",
                     "ContainerInterface",
                     "EgressPaths",
+                    "LinkMtus",
                     // Only a dump makes the kernel assign the ids of those namespaces.
                     "ProcessNamespaces",
                     // Before the monitor starts, in a rehearsal, or in a reset.
@@ -39,6 +40,7 @@ class HostDumpTest {
                     "FirewallService",
                     "HostReset",
                     "HostSide",
+                    "Node",
                     "NodeBridge",
                     "NodeEncryption",
                     "RangeCheck",

@@ -47,8 +47,10 @@ final class ConductedConnection
     private final CallState state = new CallState();
     private final long connectionUid;
     private final String logName;
+    private final NeighbourMtu neighbourMtu;
     private final long keyRenewalNanos;
     private long renewKeyAtNanos = NEVER;
+    private volatile int ownMtu = SleeveLayout.MTU_INITIAL;
     private int loggedMtu;
     private long specialsSent;
     private long nextMtuCheckNanos = Long.MIN_VALUE;
@@ -94,6 +96,7 @@ final class ConductedConnection
         sleeve.path().publishRemoteAddress(UdpAddress.of(remote));
         int tagLength = cipher == null ? 0 : cipher.sealer().tagLength();
         link = new SleeveLink(this, connectionUid, remote, sleeve.isIpv6(), tagLength, timeScale);
+        neighbourMtu = new NeighbourMtu(request);
         boolean renews = cipher != null && cipher.renewsKeys();
         keyRenewalNanos = renews ? KEY_RENEWAL_NANOS / timeScale : NEVER;
     }
@@ -141,6 +144,19 @@ final class ConductedConnection
         return sleeve;
     }
 
+    long connectionUid() {
+        return connectionUid;
+    }
+
+    NeighbourMtu neighbourMtu() {
+        return neighbourMtu;
+    }
+
+    /** May be called on any thread. */
+    MtuLimit limitCause() {
+        return MtuLimit.of(sleeve.path().limit(), ownMtu, neighbourMtu.bytes());
+    }
+
     /** May be called on any thread. */
     TcpTunnels tunnels() {
         return queue.tunnels();
@@ -165,6 +181,23 @@ final class ConductedConnection
         link.confirm(nowNanos);
     }
 
+    /** Also called before {@link #confirm}: the MTU may have changed since the handshake. */
+    void ownMtuChanged(int mtu) {
+        ownMtu = mtu;
+        if (neighbourMtu.hasPathLimits()) {
+            messenger.sendControl(NeighbourMtu.MESSAGE, NeighbourMtu.encode(mtu));
+        }
+        publishBounds();
+    }
+
+    /** An equal MTU is no limit, so that containers with a larger one of their own can use it. */
+    private void publishBounds() {
+        int smaller = neighbourMtu.atMost(ownMtu);
+        sleeve.path()
+                .publishBounds(
+                        link.provenMtu(), smaller < ownMtu ? smaller : SleeveLayout.MTU_INITIAL);
+    }
+
     void repeatHeartbeat() {
         if (!established && !stopped && !sleeve.path().remoteAddress().isNone()) {
             sendHeartbeat();
@@ -173,6 +206,8 @@ final class ConductedConnection
 
     void control(int tag, byte[] payload, long nowNanos) {
         link.control(tag, payload, nowNanos);
+        var _ = neighbourMtu.control(tag, payload);
+        publishBounds();
         if (delivery != null) {
             delivery.control(tag, payload);
         }
@@ -289,6 +324,7 @@ final class ConductedConnection
             renewKey(nowNanos);
         }
         link.onTimer(nowNanos);
+        publishBounds();
         if (delivery != null) {
             delivery.onTimer(nowNanos);
         }

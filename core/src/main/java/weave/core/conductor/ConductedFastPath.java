@@ -50,7 +50,8 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     private final CallState state = new CallState();
     private final Deadline inherited = new Deadline();
     private final long connectionUid;
-    private final int mtu;
+    private final NeighbourMtu neighbourMtu;
+    private final FastPathLimit limit;
     private final String logName;
     private boolean stopped;
     private volatile boolean established;
@@ -72,6 +73,11 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     /** Whether the kernel's path MTU for the neighbour is too small for full frames. */
     private boolean isStackNarrow;
 
+    /** The kernel's path MTU at the last reading, and whether the limit is yet to be verified. */
+    private int lastReported;
+
+    private boolean hasReportedChanged;
+
     /** Whether the kernel still carries, although the overlay switch has chosen sleeve. */
     private boolean isStandByDeferred;
 
@@ -86,7 +92,6 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     ConductedFastPath(
             FastPath path,
             OverlayRequest request,
-            int frameLengthMax,
             FastPace pace,
             int timeScale,
             Engine engine,
@@ -97,12 +102,23 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         queue = engine.queueOf(path.remotePeer());
         this.carrier = carrier;
         this.messenger = messenger;
-        mtu = frameLengthMax - Ethernet.HEADER_LENGTH;
+        int mtu = engine.localMtu();
+        int frameLengthMax = mtu + Ethernet.HEADER_LENGTH;
         connectionUid = request.connectionUid();
         logName = "fastdp ->[" + request.remotePeer() + "(" + request.nickName() + ")]: ";
         link =
                 new FastLink(
                         this, connectionUid, path.remoteAddress(), frameLengthMax, pace, timeScale);
+        neighbourMtu = new NeighbourMtu(request);
+        limit = new FastPathLimit(path, link, this, carrier, messenger, neighbourMtu, mtu);
+    }
+
+    FastPathLimit limit() {
+        return limit;
+    }
+
+    NeighbourMtu neighbourMtu() {
+        return neighbourMtu;
     }
 
     /** Sets the tunnel that encrypts the frames. To be called before anything else. */
@@ -207,6 +223,7 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         if (direct != null) {
             carrier.routeDirectly(path.remotePeer(), direct);
         }
+        limit.begin(engine.localMtu(), nowNanos);
         link.confirm(nowNanos);
     }
 
@@ -220,7 +237,14 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     }
 
     void control(int tag, byte[] payload, long nowNanos) {
+        boolean wasEstablished = link.isEstablished();
         link.control(tag, nowNanos);
+        if (!wasEstablished && link.isEstablished()) {
+            limit.linkEstablished(nowNanos);
+        }
+        if (!stopped) {
+            limit.control(tag, payload, nowNanos);
+        }
         if (counts != null) {
             counts.control(tag, payload, nowNanos);
         }
@@ -242,6 +266,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         }
         heard = true;
         heartbeatsReceived++;
+        if (!limit.heartbeat(length, nowNanos)) {
+            return;
+        }
         link.heartbeatReceived(connectionUid, length, from, nowNanos);
     }
 
@@ -286,7 +313,8 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         if (counts != null && counts.isAsked()) {
             return Long.MIN_VALUE;
         }
-        return Math.min(link.nextDeadlineNanos(), inherited.atNanos());
+        long own = Math.min(inherited.atNanos(), limit.deadlineNanos());
+        return Math.min(link.nextDeadlineNanos(), own);
     }
 
     @Override
@@ -298,6 +326,11 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
             counts.poll(nowNanos);
         }
         link.onTimer(nowNanos);
+        if (hasReportedChanged) {
+            hasReportedChanged = false;
+            limit.verify(nowNanos);
+        }
+        limit.onTimer(nowNanos);
         standByIfDue();
     }
 
@@ -312,7 +345,10 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
         nextStackCheckNanos = nowNanos + STACK_CHECK_NANOS;
         UdpAddress remote = path.remoteAddress();
         int reported = PathMtu.reported(state, remote);
-        boolean isNarrow = reported < FastMtu.underlay(mtu, tunnel != null, remote.isIpv6());
+        hasReportedChanged |= lastReported != 0 && reported != lastReported;
+        lastReported = reported;
+        int needed = FastMtu.underlay(limit.mtu(), tunnel != null, remote.isIpv6());
+        boolean isNarrow = reported < needed && limit.isKnown();
         if (reported <= 0 || isNarrow == isStackNarrow) {
             return;
         }
@@ -383,7 +419,6 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     @Override
     public void established() {
         established = true;
-        messenger.established();
     }
 
     /** Whether the path last became unhealthy because only its short heartbeats arrived. */

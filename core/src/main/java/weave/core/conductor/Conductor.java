@@ -33,6 +33,7 @@ public final class Conductor implements Agent {
     private final Int2ObjectHashMap<ConductedConnection> conducted = new Int2ObjectHashMap<>();
     private final Long2ObjectHashMap<ConductedFastPath> fastPaths = new Long2ObjectHashMap<>();
     private final List<Conducted> due = new ArrayList<>();
+    private final FixedMtus fixedMtus = new FixedMtus();
     private final Engine engine;
     private final EventRing events;
     private final Doorbell doorbell;
@@ -92,14 +93,39 @@ public final class Conductor implements Agent {
         return taken;
     }
 
+    public FixedMtus fixedMtus() {
+        return fixedMtus;
+    }
+
+    /** Changes the MTU of this host's containers, and tells the neighbours. For any thread. */
+    public void changeMtu(int bytes) {
+        engine.publishLocalMtu(bytes);
+        if (!command(new CallState(), this::announceMtu)) {
+            throw new IllegalStateException("the conductor no longer accepts commands");
+        }
+    }
+
+    private void announceMtu() {
+        int mtu = engine.localMtu();
+        conducted.values().forEach(connection -> connection.ownMtuChanged(mtu));
+        fastPaths.values().forEach(path -> path.limit().ownMtuChanged(mtu, System.nanoTime()));
+    }
+
     void confirm(ConductedConnection connection) {
         conducted.put(connection.id(), connection);
+        connection.ownMtuChanged(engine.localMtu());
+        NeighbourMtu neighbour = connection.neighbourMtu();
+        if (!neighbour.hasPathLimits()) {
+            long peer = connection.sleeve().remotePeer();
+            fixedMtus.put(peer, connection.connectionUid(), neighbour.bytes());
+        }
         engine.add(connection.sleeve());
         connection.confirm(System.nanoTime());
     }
 
     void stop(ConductedConnection connection) {
         conducted.remove(connection.id());
+        fixedMtus.remove(connection.sleeve().remotePeer(), connection.connectionUid());
         engine.remove(connection.sleeve());
         connection.close();
     }
@@ -149,9 +175,14 @@ public final class Conductor implements Agent {
 
     private void onFastHeartbeat(DirectBuffer buffer, int index, int length) {
         ConductedFastPath path = fastPaths.get(EventRing.connectionUid(buffer, index));
-        if (path != null) {
-            path.heartbeat(
-                    length, EventRing.address(buffer, index), EventRing.nanos(buffer, index));
+        if (path == null) {
+            return;
+        }
+        int knownMtu = path.neighbourMtu().bytes();
+        path.heartbeat(length, EventRing.address(buffer, index), EventRing.nanos(buffer, index));
+        int shownMtu = path.neighbourMtu().bytes();
+        if (shownMtu != knownMtu) {
+            fixedMtus.put(path.path().remotePeer(), path.connectionUid(), shownMtu);
         }
     }
 

@@ -157,6 +157,11 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
     }
 
     @Override
+    public void limit(long peer, int mtu) {
+        tell(() -> kernel.limit(peer, mtu));
+    }
+
+    @Override
     public boolean hasDirectRouting() {
         return kernel.hasDirectRouting();
     }

@@ -47,7 +47,6 @@ public final class FastDatapathOverlay implements Overlay {
 
     private final CallState state = new CallState();
     private final int port;
-    private final int mtu;
     private final int timeScale;
     private final Engine engine;
     private final Conductor conductor;
@@ -64,13 +63,11 @@ public final class FastDatapathOverlay implements Overlay {
 
     /**
      * @param port our control port
-     * @param mtu of the containers, in bytes: the longest inner packet
      * @param timeScale divides the timers of the protocol
      * @param control runs what listeners are told: the control thread
      */
     public FastDatapathOverlay(
             int port,
-            int mtu,
             int timeScale,
             Engine engine,
             Conductor conductor,
@@ -79,7 +76,6 @@ public final class FastDatapathOverlay implements Overlay {
             CountersManager counters,
             Executor control) {
         this.port = port;
-        this.mtu = mtu;
         this.timeScale = timeScale;
         this.engine = engine;
         this.conductor = conductor;
@@ -163,14 +159,7 @@ public final class FastDatapathOverlay implements Overlay {
         ControlMessenger messenger = new ControlMessenger(control, listener);
         ConductedFastPath conducted =
                 new ConductedFastPath(
-                        path,
-                        request,
-                        frameLengthMax(),
-                        pace(request),
-                        timeScale,
-                        engine,
-                        carrier,
-                        messenger);
+                        path, request, pace(request), timeScale, engine, carrier, messenger);
         if (request.sessionKey() != null) {
             conducted.encryptBy(tunnel(request, path, messenger, conducted));
         }
@@ -190,7 +179,7 @@ public final class FastDatapathOverlay implements Overlay {
             conducted.routeDirectly(request.offers(EXTENSIONS, DIRECT));
         }
         ConnectionCommands commands = new ConnectionCommands(conductor, state, messenger);
-        return new FastOverlayConnection(commands, conducted, carrier, mtu);
+        return new FastOverlayConnection(commands, conducted, carrier);
     }
 
     @Override
@@ -222,7 +211,7 @@ public final class FastDatapathOverlay implements Overlay {
     }
 
     private int frameLengthMax() {
-        return mtu + ETHERNET_HEADER_LENGTH;
+        return engine.localMtu() + ETHERNET_HEADER_LENGTH;
     }
 
     /** Both ends must carry IPv6, or one would wait for heartbeats that never come. */

@@ -20,17 +20,12 @@ final class FastOverlayConnection implements OverlayConnection {
     private final ConnectionCommands commands;
     private final ConductedFastPath conducted;
     private final FastCarrier carrier;
-    private final int mtu;
 
     FastOverlayConnection(
-            ConnectionCommands commands,
-            ConductedFastPath conducted,
-            FastCarrier carrier,
-            int mtu) {
+            ConnectionCommands commands, ConductedFastPath conducted, FastCarrier carrier) {
         this.commands = commands;
         this.conducted = conducted;
         this.carrier = carrier;
-        this.mtu = mtu;
     }
 
     @Override
@@ -63,7 +58,7 @@ final class FastOverlayConnection implements OverlayConnection {
 
     @Override
     public String tooNarrow(int underlayMtu) {
-        int needed = FastMtu.underlay(mtu, conducted.tunnel() != null, isIpv6());
+        int needed = neededUnderlay();
         if (underlayMtu >= needed) {
             return "";
         }
@@ -75,13 +70,17 @@ final class FastOverlayConnection implements OverlayConnection {
                 + (advised < FastMtu.IPV6_MIN ? "" : ": set --mtu=" + advised + " on every host");
     }
 
+    private int neededUnderlay() {
+        return FastMtu.underlay(conducted.limit().required(), conducted.tunnel() != null, isIpv6());
+    }
+
     private int advised(int underlayMtu) {
         return FastMtu.advised(underlayMtu, conducted.tunnel() != null, isIpv6());
     }
 
     @Override
     public PathFault mtuFault(int underlayMtu) {
-        if (underlayMtu < FastMtu.underlay(mtu, conducted.tunnel() != null, isIpv6())) {
+        if (underlayMtu < neededUnderlay()) {
             return new PathFault(PathFault.Kind.MTU_TOO_SMALL, advised(underlayMtu));
         }
         return conducted.losesLongFrames()
@@ -100,6 +99,7 @@ final class FastOverlayConnection implements OverlayConnection {
         Map<String, String> details = new LinkedHashMap<>();
         details.put("vxlan", path.remoteAddress().toString());
         details.put("datapath", carrier.name());
+        conducted.limit().cause().addTo(details);
         boolean encrypted = conducted.tunnel() != null;
         if (encrypted) {
             details.put("cipher", "esp-aes-256-gcm");
@@ -112,7 +112,7 @@ final class FastOverlayConnection implements OverlayConnection {
                 new OverlayStatus(
                         direct.equals(DirectStatus.ACTIVE) ? DirectStatus.NAME : "fastdp",
                         conducted.isEstablished(),
-                        mtu,
+                        conducted.limit().mtu(),
                         encrypted,
                         Map.of("fastdp", traffic(path)),
                         details);

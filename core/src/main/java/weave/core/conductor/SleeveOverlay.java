@@ -46,6 +46,7 @@ public final class SleeveOverlay implements Overlay {
     private static final String ECN = "ecn";
     private static final String COUNTS = "datagram-counts";
     private static final String FAILOVER = "lane-failover";
+    private static final String PATH_LIMITS = "path-limits";
 
     /** The feature that has the most lanes that a peer allows. */
     private static final String LANES = "WeavedLanes";
@@ -113,7 +114,8 @@ public final class SleeveOverlay implements Overlay {
     @Override
     public Map<String, String> features() {
         Map<String, String> features = new HashMap<>(ciphers.features());
-        features.put(EXTENSIONS, String.join(" ", ECHO, ECN, COUNTS, FAILOVER));
+        features.put(EXTENSIONS, String.join(" ", ECHO, ECN, COUNTS, FAILOVER, PATH_LIMITS));
+        features.put(NeighbourMtu.FEATURE, Integer.toString(engine.localMtu()));
         if (lanes > 1) {
             features.put(LANES, Integer.toString(lanes));
         }
@@ -217,6 +219,12 @@ public final class SleeveOverlay implements Overlay {
      */
     private boolean leavesChecksums(OverlayRequest request) {
         return offloads && request.offers(OFFLOADS, PARTIAL_CHECKSUM);
+    }
+
+    /** Whether the neighbour gives each path its own limit, on both overlays. */
+    public static boolean hasPathLimits(OverlayRequest request) {
+        return request.offers(EXTENSIONS, PATH_LIMITS)
+                && request.offers(OverlaySwitch.FEATURE, "sleeve");
     }
 
     /** Whether the neighbour decapsulates by RFC 6040 in user space, both sleeve and VXLAN. */

@@ -102,6 +102,7 @@ final class SleeveOverlayConnection implements OverlayConnection {
         if (cipher != null) {
             details.put("cipher", cipher.name());
         }
+        conducted.limitCause().addTo(details);
         String lanes = conducted.laneStatus();
         if (!lanes.isEmpty()) {
             details.put(SleeveOverlay.LANES_DETAIL, lanes);
@@ -110,7 +111,7 @@ final class SleeveOverlayConnection implements OverlayConnection {
                 new OverlayStatus(
                         "sleeve",
                         conducted.isEstablished(),
-                        sleeve.path().mtu(),
+                        sleeve.path().limit(),
                         cipher != null,
                         traffic(sleeve.counters()),
                         details);

@@ -24,6 +24,7 @@ import weave.core.conductor.EspTunnels;
 import weave.core.conductor.FastCarrier;
 import weave.core.conductor.FastDatapath;
 import weave.core.conductor.FastDatapathOverlay;
+import weave.core.conductor.FixedMtus;
 import weave.core.conductor.SleeveOverlay;
 import weave.core.conductor.UserSpaceCarrier;
 import weave.core.control.ForwardingTable;
@@ -366,7 +367,6 @@ public final class Dataplane implements AutoCloseable {
     private FastDatapathOverlay overlay(FastCarrier carrier, Executor control) {
         return new FastDatapathOverlay(
                 config.port(),
-                config.localMtu(),
                 config.timeScale(),
                 engine,
                 conductor,
@@ -374,6 +374,15 @@ public final class Dataplane implements AutoCloseable {
                 connectionIds,
                 countersFile.manager(),
                 control);
+    }
+
+    /** See {@link Conductor#changeMtu}. */
+    public void changeMtu(int bytes) {
+        conductor.changeMtu(bytes);
+    }
+
+    public FixedMtus fixedMtus() {
+        return conductor.fixedMtus();
     }
 
     /** The kernel datapath; only if there is one. */

@@ -1,6 +1,7 @@
 package weave.core.engine;
 
 import java.util.List;
+import java.util.function.IntSupplier;
 import weave.core.control.ForwardingTable;
 import weave.core.fastdp.VxlanIntake;
 import weave.core.forward.ArpTables;
@@ -37,7 +38,7 @@ import weave.linux.call.CallState;
 record AgentParts(
         FramePort port,
         VxlanIntake vxlan,
-        int localMtu,
+        IntSupplier localMtu,
         Tuning tuning,
         List<DatagramSource> sources,
         DatagramTarget sender,

@@ -1,5 +1,6 @@
 package weave.core.engine;
 
+import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import weave.core.control.ForwardingSnapshot;
@@ -13,6 +14,7 @@ import weave.core.frame.Arp;
 import weave.core.frame.Ethernet;
 import weave.core.frame.FrameMemory;
 import weave.core.frame.NeighbourDiscovery;
+import weave.core.sleeve.Oversize;
 import weave.linux.call.CallState;
 
 /**
@@ -34,6 +36,7 @@ final class Arrivals {
     private final Doorbell conductor;
     private final CallState state;
     private final DataplaneCounters counters;
+    private final IntSupplier localMtu;
     private final boolean fromKernel;
 
     private ForwardingSnapshot snapshot;
@@ -60,14 +63,8 @@ final class Arrivals {
         conductor = parts.conductorDoorbell();
         state = parts.ingressState();
         counters = parts.counters();
-        deliverer =
-                new Deliverer(
-                        parts.port(),
-                        memory,
-                        parts.localMtu(),
-                        parts.tuning().offloads(),
-                        state,
-                        counters);
+        localMtu = parts.localMtu();
+        deliverer = new Deliverer(parts.port(), memory, parts.tuning().offloads(), state, counters);
     }
 
     /** Begins a duty cycle. */
@@ -75,6 +72,7 @@ final class Arrivals {
         snapshot = current;
         nowNanos = nanos;
         lanes.begin();
+        deliverer.begin(localMtu.getAsInt());
     }
 
     /**
@@ -195,8 +193,21 @@ final class Arrivals {
             } else {
                 counters.increment(DataplaneCounter.RECEIVE_BAD_FRAME);
             }
-        } else if (!deliverer.appendInPieces(offset, length)) {
-            answerTooBig(sourcePeer, offset, length, flooded);
+        } else {
+            deliverOversized(sourcePeer, offset, length, flooded);
+        }
+    }
+
+    private void deliverOversized(long sourcePeer, int offset, int length, boolean flooded) {
+        int action = Oversize.decide(buffer, offset, length, flooded);
+        boolean isDelivered =
+                (action & Oversize.FRAGMENT) != 0 && deliverer.appendInPieces(offset, length);
+        int answerLength =
+                (action & Oversize.ANSWER) == 0 ? 0 : deliverer.writeAnswer(offset, length);
+        if (answerLength > 0) {
+            answerTooBig(sourcePeer, answerLength);
+        } else if (!isDelivered) {
+            counters.increment(DataplaneCounter.INJECT_TOO_BIG);
         }
     }
 
@@ -204,12 +215,7 @@ final class Arrivals {
      * Answers a frame that is too big in the name of the container that it was for. The answer goes
      * through egress and the mesh.
      */
-    private void answerTooBig(long sourcePeer, int offset, int length, boolean flooded) {
-        int answerLength = flooded ? 0 : deliverer.writeAnswer(offset, length);
-        if (answerLength == 0) {
-            counters.increment(DataplaneCounter.INJECT_TOO_BIG);
-            return;
-        }
+    private void answerTooBig(long sourcePeer, int answerLength) {
         counters.increment(DataplaneCounter.INJECT_ANSWERED_TOO_BIG);
         relay(
                 snapshot.self(),

@@ -2,7 +2,6 @@ package weave.core.engine;
 
 import org.agrona.MutableDirectBuffer;
 import weave.core.frame.Ethernet;
-import weave.core.frame.FrameClass;
 import weave.core.frame.FrameMemory;
 import weave.core.frame.GatherBatch;
 import weave.core.frame.PartialChecksum;
@@ -10,7 +9,7 @@ import weave.core.frame.SegmentJoiner;
 import weave.core.frame.VlanTags;
 import weave.core.frame.VnetHeader;
 import weave.core.port.FramePort;
-import weave.core.sleeve.Fragmenter;
+import weave.core.sleeve.IpFragmenter;
 import weave.core.sleeve.TooBigReply;
 import weave.linux.call.CallState;
 
@@ -18,8 +17,8 @@ import weave.linux.call.CallState;
  * Hands arriving frames to the local port: the last step of ingress.
  *
  * <p>Containers behind other peers may have a larger MTU than ours, up to 65,535 behind Weave Net
- * without its fast datapath, and a bridge silently drops what exceeds the MTU of a port. So IPv4
- * frames that are too long are fragmented here, or answered if they must not be.
+ * without its fast datapath, and a bridge silently drops what exceeds the MTU of a port. So longer
+ * frames are fragmented or answered here.
  */
 final class Deliverer {
     private static final int PIECES_MAX = 2048;
@@ -29,35 +28,37 @@ final class Deliverer {
     private final GatherBatch single = new GatherBatch(1);
     private final SegmentJoiner joiner;
     private final FrameMemory scratch = new FrameMemory(1, Limits.FRAME_SLOT_LENGTH);
-    private final Fragmenter fragmenter = new Fragmenter();
+    private final IpFragmenter fragmenter = new IpFragmenter();
     private final FramePort port;
     private final FrameMemory memory;
     private final MutableDirectBuffer buffer;
-    private final int mtu;
     private final boolean joins;
     private final CallState state;
     private final DataplaneCounters counters;
+    private int mtu;
 
     /**
      * @param memory where arriving frames lie
-     * @param mtu the MTU of the containers on the local bridge, in bytes
      * @param joins whether segments that follow on each other are joined
      */
     Deliverer(
             FramePort port,
             FrameMemory memory,
-            int mtu,
             boolean joins,
             CallState state,
             DataplaneCounters counters) {
         this.port = port;
         this.memory = memory;
-        this.mtu = mtu;
         this.joins = joins;
         this.state = state;
         this.counters = counters;
         buffer = memory.buffer();
         joiner = new SegmentJoiner(port.takesUdpSuperFrames());
+    }
+
+    /** Begins a duty cycle, with the MTU of the containers on the local bridge. */
+    void begin(int localMtu) {
+        mtu = localMtu;
     }
 
     /**
@@ -123,22 +124,15 @@ final class Deliverer {
         return length > mtu + Ethernet.HEADER_LENGTH;
     }
 
-    /**
-     * Fragments a frame that is too big, if that is allowed and possible, and delivers the pieces.
-     *
-     * @return whether that was done; if not, the frame may be answered
-     */
+    /** Fragments a frame that is too big and delivers the pieces; returns false if it cannot. */
     boolean appendInPieces(int offset, int length) {
-        if (FrameClass.behindTags(buffer, offset, length) != FrameClass.IPV4) {
-            return false;
-        }
-        int pieces = fragmenter.wrapBehindTags(buffer, offset, length, mtu);
+        int pieces = fragmenter.wrap(buffer, offset, length, mtu);
         flush();
         for (int i = 0; i < pieces; i++) {
-            fragmenter.write(i, scratch.buffer(), SCRATCH_OFFSET);
+            int written = fragmenter.write(i, scratch.buffer(), SCRATCH_OFFSET);
             VnetHeader.clear(scratch.buffer(), SCRATCH_OFFSET);
             single.clear();
-            single.append(SCRATCH_OFFSET, fragmenter.frameLength(i));
+            single.append(SCRATCH_OFFSET, written);
             transmit(scratch, single);
         }
         return pieces > 0;

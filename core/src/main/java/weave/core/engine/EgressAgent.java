@@ -1,6 +1,7 @@
 package weave.core.engine;
 
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.MessageHandler;
 import weave.core.control.ForwardingSnapshot;
@@ -229,7 +230,7 @@ public final class EgressAgent implements Agent {
         }
     }
 
-    private void relayFlood(long source, DirectBuffer from, int offset, int length) {
+    private void relayFlood(long source, MutableDirectBuffer from, int offset, int length) {
         for (long neighbour : snapshot.broadcast(source)) {
             if (handOver.isOwn(neighbour)) {
                 transmitter.complete(source, neighbour, neighbour, from, offset, length, true);

@@ -2,6 +2,7 @@ package weave.core.engine;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.concurrent.status.CountersManager;
 import weave.core.control.ForwardingTable;
 import weave.core.fastdp.VxlanIntake;
@@ -31,6 +32,7 @@ public final class Engine implements AutoCloseable {
     private final Helpers helpers;
     private final EngineQueue[] queues;
     private final HeartbeatSender heartbeats;
+    private final AtomicInteger localMtu = new AtomicInteger();
 
     /**
      * @param ports the queues of the local port
@@ -49,6 +51,7 @@ public final class Engine implements AutoCloseable {
             List<? extends Uplink> uplinks,
             ForwardingTable routes,
             CountersManager countersManager) {
+        this.localMtu.set(localMtu);
         family = endpoints.getFirst().family();
         port = endpoints.getFirst().port();
         laneSockets = new LaneSockets(endpoints.getFirst());
@@ -75,7 +78,7 @@ public final class Engine implements AutoCloseable {
                             i,
                             ports.get(i),
                             i == 0 || vxlan instanceof VxlanSocket ? vxlan : null,
-                            localMtu,
+                            this.localMtu::get,
                             tuning,
                             endpoints.get(i),
                             uplinks.isEmpty() ? null : uplinks.get(i),
@@ -153,6 +156,16 @@ public final class Engine implements AutoCloseable {
      */
     public void sendHeartbeat(FastPath path, int length, long connectionUid) {
         heartbeats.send(path, length, connectionUid);
+    }
+
+    /** The MTU of this host's containers, in bytes. May be called on any thread. */
+    public int localMtu() {
+        return localMtu.get();
+    }
+
+    /** The agents use it from their next duty cycle. */
+    public void publishLocalMtu(int bytes) {
+        localMtu.set(bytes);
     }
 
     /** Called by the conductor. */

@@ -3,6 +3,7 @@ package weave.core.engine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.agrona.concurrent.Agent;
 import weave.core.control.ForwardingTable;
 import weave.core.fastdp.VxlanIntake;
@@ -77,7 +78,7 @@ public final class EngineQueue implements AutoCloseable {
             int number,
             FramePort port,
             VxlanIntake vxlan,
-            int localMtu,
+            IntSupplier localMtu,
             Tuning tuning,
             Endpoint endpoint,
             Uplink uplink,

@@ -2,7 +2,10 @@ package weave.core.engine;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import weave.core.frame.Ethernet;
 import weave.core.udp.UdpAddress;
 
 /**
@@ -16,12 +19,13 @@ public final class FastPath implements NeighbourConnection {
     private final int id;
     private final long remotePeer;
     private final UdpAddress localAddress;
-    private final int frameLengthMax;
     private final boolean encrypted;
     private final ConnectionCounters counters;
     private final AtomicLong framesSent = new AtomicLong();
     private final AtomicLong framesReceived = new AtomicLong();
     private final AtomicLong bytesReceived = new AtomicLong();
+    private final AtomicInteger frameLengthMax = new AtomicInteger();
+    private final AtomicBoolean isLimited = new AtomicBoolean();
     private boolean carriesEcn;
 
     @SuppressWarnings("unused") // used through REMOTE_ADDRESS
@@ -46,7 +50,7 @@ public final class FastPath implements NeighbourConnection {
         this.id = id;
         this.remotePeer = remotePeer;
         this.localAddress = localAddress;
-        this.frameLengthMax = frameLengthMax;
+        this.frameLengthMax.set(frameLengthMax);
         this.encrypted = encrypted;
         this.counters = counters;
     }
@@ -67,7 +71,21 @@ public final class FastPath implements NeighbourConnection {
     }
 
     int frameLengthMax() {
-        return frameLengthMax;
+        return frameLengthMax.getAcquire();
+    }
+
+    boolean isLimited() {
+        return isLimited.getAcquire();
+    }
+
+    /**
+     * Publishes the longest packet that the path carries.
+     *
+     * @param isBelowLocal whether that is less than this host's MTU
+     */
+    public void publishLimit(int mtu, boolean isBelowLocal) {
+        isLimited.setRelease(isBelowLocal);
+        frameLengthMax.setRelease(mtu + Ethernet.HEADER_LENGTH);
     }
 
     boolean isEncrypted() {

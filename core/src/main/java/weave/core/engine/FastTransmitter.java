@@ -38,13 +38,12 @@ final class FastTransmitter {
 
     /**
      * The path by which a frame goes to {@code hop}; {@code null} if it must go another way,
-     * because another overlay has been chosen, it is too long, or a peer has no short id.
+     * because another overlay has been chosen or a peer has no short id.
      */
-    FastPath pathFor(long source, long destination, long hop, int frameLength) {
+    FastPath pathFor(long source, long destination, long hop) {
         FastPath path = table.byNeighbour(hop);
         if (path == null
                 || !path.carries()
-                || frameLength > path.frameLengthMax()
                 || snapshot.shortId(source) == ForwardingSnapshot.NO_SHORT_ID
                 || snapshot.shortId(destination) == ForwardingSnapshot.NO_SHORT_ID) {
             return null;

@@ -1,6 +1,7 @@
 package weave.core.engine;
 
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import weave.core.frame.FlowHash;
@@ -17,6 +18,8 @@ public final class SleevePath {
     private final AtomicLong limits = new AtomicLong();
     private final AtomicBoolean carriesFragments = new AtomicBoolean();
     private final AtomicReference<long[]> laneKeys = new AtomicReference<>();
+    private final AtomicInteger provenMtu = new AtomicInteger(SleeveLayout.MTU_INITIAL);
+    private final AtomicInteger neighbourMtu = new AtomicInteger(SleeveLayout.MTU_INITIAL);
 
     SleevePath() {
         publishLimits(SleeveLayout.MTU_INITIAL, SleeveLayout.PAYLOAD_MAX);
@@ -35,6 +38,17 @@ public final class SleevePath {
      */
     public void publishLimits(int mtu, int maxPayload) {
         limits.setRelease((long) mtu << Integer.SIZE | maxPayload);
+    }
+
+    /**
+     * Publishes two further bounds of inner packets, in bytes.
+     *
+     * @param proven what is safe while probes have not confirmed {@link #mtu}
+     * @param neighbour the MTU of the neighbour's containers, if it is below this host's
+     */
+    public void publishBounds(int proven, int neighbour) {
+        provenMtu.setRelease(proven);
+        neighbourMtu.setRelease(neighbour);
     }
 
     /** Publishes whether the path carries fragments of datagrams without DF. */
@@ -67,6 +81,15 @@ public final class SleevePath {
 
     public int mtu() {
         return (int) (limits.getAcquire() >>> Integer.SIZE);
+    }
+
+    /** The longest inner packet for both the path and the neighbour. */
+    public int limit() {
+        return Math.min(mtu(), neighbourMtu.getAcquire());
+    }
+
+    int provenLimit() {
+        return Math.min(limit(), provenMtu.getAcquire());
     }
 
     public int maxPayload() {

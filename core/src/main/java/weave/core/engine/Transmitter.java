@@ -1,21 +1,20 @@
 package weave.core.engine;
 
+import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import weave.core.control.ForwardingSnapshot;
+import weave.core.frame.Ethernet;
 import weave.core.frame.FrameClass;
 import weave.core.frame.FrameMemory;
-import weave.core.frame.GatherBatch;
 import weave.core.frame.PartialChecksum;
 import weave.core.frame.SegmentCutter;
 import weave.core.frame.TrafficClass;
 import weave.core.frame.VnetHeader;
-import weave.core.port.FramePort;
-import weave.core.sleeve.Fragmenter;
+import weave.core.sleeve.MssClamp;
+import weave.core.sleeve.Oversize;
 import weave.core.sleeve.PathDecision;
-import weave.core.sleeve.SleeveEncoder;
 import weave.core.sleeve.SleeveLayout;
-import weave.core.sleeve.TooBigReply;
 import weave.core.tuning.Dscp;
 import weave.core.udp.DatagramTarget;
 import weave.core.udp.LaneSocket;
@@ -24,22 +23,16 @@ import weave.core.udp.UdpAddress;
 import weave.linux.call.CallState;
 
 /**
- * Packs frames for a next hop: cuts super-frames, completes checksums, and fragments or answers
- * what is too big for the path. The second half of egress.
+ * Packs frames for a next hop: cuts super-frames, completes checksums, and enforces the path's
+ * limit. The second half of egress.
  */
 final class Transmitter {
-    private static final int ANSWER_OFFSET = 64;
-    private static final int ANSWER_SLOT_LENGTH = 2048;
-
     /** How many connections may have a datagram open at a time. */
     private static final int OPEN_MAX = 256;
 
     private final SegmentCutter cutter = new SegmentCutter();
-    private final Fragmenter fragmenter = new Fragmenter();
     private final SegmentPacker packer;
-    private final FrameMemory segment = new FrameMemory(1, Limits.FRAME_SLOT_LENGTH);
-    private final FrameMemory answer = new FrameMemory(1, ANSWER_SLOT_LENGTH);
-    private final GatherBatch answers = new GatherBatch(1);
+    private final OversizedFrames oversized;
     private final SleeveConnection[] open = new SleeveConnection[OPEN_MAX];
     private final Connections<SleeveConnection> connections;
     private final FastTransmitter fast;
@@ -51,8 +44,7 @@ final class Transmitter {
     /** {@code null} if datagrams are sealed when they are built. */
     private final PendingSeals seals;
 
-    private final HandOver handOver;
-    private final FramePort port;
+    private final IntSupplier localMtus;
     private final CallState state;
     private final DataplaneCounters counters;
     private final EventRing events;
@@ -60,6 +52,7 @@ final class Transmitter {
 
     private Connections.Table<SleeveConnection> table;
     private ForwardingSnapshot snapshot;
+    private int localMtu;
     private int openCount;
     private long batch;
     private long datagramsSent;
@@ -71,8 +64,8 @@ final class Transmitter {
         tunnels = parts.tunnelWriter();
         neighbours = parts.neighbours();
         seals = parts.seals();
-        port = parts.port();
-        handOver = parts.fromEgress();
+        localMtus = parts.localMtu();
+        oversized = new OversizedFrames(parts, this);
         packer = new SegmentPacker(cutter, sender);
         state = parts.egressState();
         counters = parts.counters();
@@ -86,9 +79,14 @@ final class Transmitter {
     /** Begins a duty cycle. */
     void begin(ForwardingSnapshot current) {
         snapshot = current;
+        localMtu = localMtus.getAsInt();
         table = connections.currentAcquire();
         fast.begin(current);
         tunnels.begin();
+    }
+
+    ForwardingSnapshot snapshot() {
+        return snapshot;
     }
 
     /**
@@ -114,49 +112,67 @@ final class Transmitter {
         }
     }
 
-    /** Sends a complete frame, which is our own or passes through. */
+    /** Sends a complete frame, which is our own or passes through. It may lower a SYN's MSS. */
     void complete(
             long source,
             long destination,
             long hop,
-            DirectBuffer buffer,
+            MutableDirectBuffer buffer,
             int offset,
             int length,
             boolean flooded) {
-        FastPath fastPath = fast.pathFor(source, destination, hop, length);
-        if (fastPath != null) {
-            if (admit(fastPath.remoteAddress(), length, 1)) {
-                makeRoom();
-                fast.append(fastPath, source, destination, buffer, offset, length);
-                countFast(1);
-            }
-            return;
+        FastPath fastPath = fastPathFor(source, destination, hop, length);
+        SleeveConnection connection = fastPath == null ? table.byNeighbour(hop) : null;
+        int provenMtu = provenMtu(fastPath, connection);
+        if (provenMtu < localMtu && !flooded) {
+            MssClamp.apply(buffer, offset, length, provenMtu);
         }
-        SleeveConnection connection = connection(hop);
-        if (connection == null || !admit(connection, length, 1)) {
+        if (!Oversize.exceeds(length, provenMtu)
+                || !oversized
+                        .of(source, destination, hop, flooded, null)
+                        .handle(buffer, offset, length, provenMtu, mtu(fastPath, connection))) {
+            if (connection != null) {
+                sendBySleeve(connection, source, destination, buffer, offset, length);
+            } else {
+                unchecked(source, destination, hop, buffer, offset, length);
+            }
+        }
+    }
+
+    /** Sends a complete frame without regard to the path's limit. */
+    void unchecked(
+            long source, long destination, long hop, DirectBuffer buffer, int offset, int length) {
+        FastPath fastPath = fast.pathFor(source, destination, hop);
+        if (fastPath == null || length > fastPath.frameLengthMax()) {
+            SleeveConnection connection = connection(hop);
+            if (connection != null) {
+                sendBySleeve(connection, source, destination, buffer, offset, length);
+            }
+        } else if (admit(fastPath.remoteAddress(), length, 1)) {
+            makeRoom();
+            fast.append(fastPath, source, destination, buffer, offset, length);
+            countFast(1);
+        }
+    }
+
+    private void sendBySleeve(
+            SleeveConnection connection,
+            long source,
+            long destination,
+            DirectBuffer buffer,
+            int offset,
+            int length) {
+        if (!admit(connection, length, 1) || !hasAddress(connection)) {
             return;
         }
         if (length >= SleeveConnection.BULK_LENGTH) {
             connection.noteBulk(buffer, offset, length);
         }
-        int decision = decide(connection, buffer, offset, length, length, flooded);
-        switch (decision) {
-            case PathDecision.SEND_DF, PathDecision.SEND_NON_DF -> {
-                int path = path(decision);
-                markOpen(connection, TrafficClass.of(buffer, offset, length));
-                boolean fits =
-                        connection
-                                .encoder()
-                                .append(path, source, destination, buffer, offset, length);
-                count(fits ? DataplaneCounter.FRAMES_SENT : DataplaneCounter.SEND_TOO_BIG);
-            }
-            case PathDecision.FRAGMENT ->
-                    fragment(connection, source, destination, buffer, offset, length);
-            case PathDecision.ANSWER_TOO_BIG ->
-                    answerTooBig(connection, source, destination, buffer, offset, length);
-            case PathDecision.DROP_NO_ADDRESS -> count(DataplaneCounter.SEND_NO_ADDRESS);
-            default -> count(DataplaneCounter.SEND_TOO_BIG);
-        }
+        int path = path(connection, buffer, offset, length);
+        markOpen(connection, TrafficClass.of(buffer, offset, length));
+        boolean fits =
+                connection.encoder().append(path, source, destination, buffer, offset, length);
+        count(fits ? DataplaneCounter.FRAMES_SENT : DataplaneCounter.SEND_TOO_BIG);
     }
 
     /** Sends the segments of a super-frame. The longest of them decides for all how they go. */
@@ -174,8 +190,16 @@ final class Transmitter {
             return;
         }
         FastPath fastPath =
-                fast.pathFor(snapshot.self(), destination, hop, cutter.segmentLengthMax());
-        if (fastPath != null) {
+                fastPathFor(snapshot.self(), destination, hop, cutter.segmentLengthMax());
+        SleeveConnection sleeve = fastPath == null ? table.byNeighbour(hop) : null;
+        int provenMtu = provenMtu(fastPath, sleeve);
+        if (Oversize.exceeds(cutter.segmentLengthMax(), provenMtu)
+                && oversized
+                        .of(snapshot.self(), destination, hop, flooded, cutter)
+                        .handle(buffer, offset, length, provenMtu, mtu(fastPath, sleeve))) {
+            return;
+        }
+        if (fastPath != null && cutter.segmentLengthMax() <= fastPath.frameLengthMax()) {
             if (admit(fastPath.remoteAddress(), length, segments)) {
                 makeRoom();
                 fast.append(fastPath, destination, cutter);
@@ -184,22 +208,11 @@ final class Transmitter {
             return;
         }
         SleeveConnection connection = connection(hop);
-        if (connection == null || !admit(connection, length, segments)) {
-            return;
-        }
-        connection.noteBulk(buffer, offset, length);
-        int decision =
-                decide(connection, buffer, offset, length, cutter.segmentLengthMax(), flooded);
-        switch (decision) {
-            case PathDecision.SEND_DF, PathDecision.SEND_NON_DF -> {
-                markOpen(connection, TrafficClass.of(buffer, offset, length));
-                cut(connection, path(decision), destination, memory, segments);
-            }
-            case PathDecision.FRAGMENT -> cutAndFragment(connection, destination, segments);
-            case PathDecision.ANSWER_TOO_BIG ->
-                    answerTooBig(connection, snapshot.self(), destination, buffer, offset, length);
-            case PathDecision.DROP_NO_ADDRESS -> count(DataplaneCounter.SEND_NO_ADDRESS);
-            default -> count(DataplaneCounter.SEND_TOO_BIG);
+        if (connection != null && admit(connection, length, segments) && hasAddress(connection)) {
+            connection.noteBulk(buffer, offset, length);
+            markOpen(connection, TrafficClass.of(buffer, offset, length));
+            int path = path(connection, buffer, offset, length);
+            cut(connection, path, destination, memory, segments);
         }
     }
 
@@ -213,80 +226,6 @@ final class Transmitter {
         counters.add(DataplaneCounter.FRAMES_SENT, packed);
         if (packed < segments) {
             counters.add(DataplaneCounter.SEND_TOO_BIG, segments - packed);
-        }
-    }
-
-    private void cutAndFragment(SleeveConnection connection, long destination, int segments) {
-        MutableDirectBuffer buffer = segment.buffer();
-        for (int i = 0; i < segments; i++) {
-            int length = cutter.segmentLength(i);
-            cutter.write(i, buffer, 0);
-            fragment(connection, snapshot.self(), destination, buffer, 0, length);
-        }
-    }
-
-    private void fragment(
-            SleeveConnection connection,
-            long source,
-            long destination,
-            DirectBuffer buffer,
-            int offset,
-            int length) {
-        int pieces = fragmenter.wrapBehindTags(buffer, offset, length, connection.path().mtu());
-        if (pieces == 0) {
-            count(DataplaneCounter.SEND_TOO_BIG);
-            return;
-        }
-        count(DataplaneCounter.FRAMES_FRAGMENTED);
-        SleeveEncoder encoder = connection.encoder();
-        markOpen(connection, TrafficClass.of(buffer, offset, length));
-        for (int i = 0; i < pieces; i++) {
-            int at = encoder.claim(SleeveLayout.DF, source, destination, fragmenter.frameLength(i));
-            if (at < 0) {
-                count(DataplaneCounter.SEND_TOO_BIG);
-                return;
-            }
-            fragmenter.write(i, sender.buffer(), at);
-            count(DataplaneCounter.FRAMES_SENT);
-        }
-    }
-
-    /**
-     * Answers a frame that is too big, as if the frame's destination did. The answer goes into the
-     * local port, or back through the mesh.
-     */
-    private void answerTooBig(
-            SleeveConnection connection,
-            long source,
-            long destination,
-            DirectBuffer buffer,
-            int offset,
-            int length) {
-        MutableDirectBuffer to = answer.buffer();
-        int answerLength =
-                TooBigReply.write(
-                        buffer, offset, length, connection.path().mtu(), to, ANSWER_OFFSET);
-        if (answerLength == 0) {
-            count(DataplaneCounter.SEND_TOO_BIG);
-            return;
-        }
-        count(DataplaneCounter.FRAMES_ANSWERED_TOO_BIG);
-        if (source == snapshot.self()) {
-            VnetHeader.clear(to, ANSWER_OFFSET);
-            answers.clear();
-            answers.append(ANSWER_OFFSET, answerLength);
-            port.transmit(state, answer, answers);
-            return;
-        }
-        answer(destination, source, to, answerLength);
-    }
-
-    private void answer(long from, long asker, MutableDirectBuffer buffer, int length) {
-        long hop = snapshot.nextHop(asker);
-        if (handOver.isOwn(hop)) {
-            complete(from, asker, hop, buffer, ANSWER_OFFSET, length, false);
-        } else if (!handOver.relay(from, asker, hop, buffer, ANSWER_OFFSET, length)) {
-            count(DataplaneCounter.HAND_OVER_OVERFLOW);
         }
     }
 
@@ -387,29 +326,48 @@ final class Transmitter {
         return isAdmitted;
     }
 
-    private int decide(
-            SleeveConnection connection,
-            DirectBuffer buffer,
-            int offset,
-            int length,
-            int frameLength,
-            boolean flooded) {
-        if (connection.tunnel() != null) {
-            // A stream has no MTU.
-            return PathDecision.SEND_NON_DF;
+    private boolean hasAddress(SleeveConnection connection) {
+        if (connection.tunnel() == null && connection.path().remoteAddress().isNone()) {
+            count(DataplaneCounter.SEND_NO_ADDRESS);
+            return false;
         }
-        boolean known = !connection.path().remoteAddress().isNone();
-        int frameClass = FrameClass.of(buffer, offset, length);
-        int mtu = connection.path().mtu();
-        boolean pass = connection.path().carriesFragments();
-        if (known && frameClass == FrameClass.ETHERNET && PathDecision.isTooBig(frameLength, mtu)) {
-            return PathDecision.decideTooBig(buffer, offset, length, frameLength, flooded, pass);
-        }
-        return PathDecision.decide(known, frameClass, frameLength, mtu, flooded, pass);
+        return true;
     }
 
-    private static int path(int decision) {
-        return decision == PathDecision.SEND_DF ? SleeveLayout.DF : SleeveLayout.NON_DF;
+    /** The path that a frame of this length takes; {@code null} if that is sleeve. */
+    private FastPath fastPathFor(long source, long destination, long hop, int frameLength) {
+        FastPath path = fast.pathFor(source, destination, hop);
+        // Without a limit, longer frames come from containers with an MTU of their own.
+        return path != null && (frameLength <= path.frameLengthMax() || path.isLimited())
+                ? path
+                : null;
+    }
+
+    /** The longest packet that may take one of the two paths; either may be {@code null}. */
+    private static int mtu(FastPath fastPath, SleeveConnection connection) {
+        if (fastPath != null) {
+            return fastPath.frameLengthMax() - Ethernet.HEADER_LENGTH;
+        }
+        // A stream has no MTU.
+        return connection == null || connection.tunnel() != null
+                ? SleeveLayout.MTU_INITIAL
+                : connection.path().limit();
+    }
+
+    /** The same, but lower while sleeve's probes have not confirmed it. */
+    private static int provenMtu(FastPath fastPath, SleeveConnection connection) {
+        return connection == null || connection.tunnel() != null
+                ? mtu(fastPath, connection)
+                : connection.path().provenLimit();
+    }
+
+    private static int path(
+            SleeveConnection connection, DirectBuffer buffer, int offset, int length) {
+        return connection.tunnel() != null
+                ? SleeveLayout.NON_DF
+                : PathDecision.decide(
+                        FrameClass.of(buffer, offset, length),
+                        connection.path().carriesFragments());
     }
 
     private void markOpen(SleeveConnection connection, int innerClass) {
@@ -443,7 +401,6 @@ final class Transmitter {
     }
 
     void close() {
-        segment.close();
-        answer.close();
+        oversized.close();
     }
 }

@@ -77,7 +77,7 @@ final class TunnelFrames {
         if (!events.offer(EventRing.FAST_HEARTBEAT, 0, length, uid, from)) {
             counters.increment(DataplaneCounter.EVENT_OVERFLOW);
         }
-        if (FastHeartbeat.isRequest(length)) {
+        if (FastHeartbeat.isRequest(length) || length == FastHeartbeat.LENGTH_REPORT_REQUEST) {
             conductor.ring(state);
         } else {
             conductor.ringBefore(state, System.nanoTime() + HEED_NANOS);

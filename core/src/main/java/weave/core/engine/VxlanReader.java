@@ -3,6 +3,7 @@ package weave.core.engine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.agrona.MutableDirectBuffer;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.VxlanLayout;
@@ -43,7 +44,7 @@ final class VxlanReader {
 
     private final List<Connections.Table<FastPath>> tables = new ArrayList<>();
     private final DataplaneCounters counters;
-    private final int localMtu;
+    private final IntSupplier localMtu;
 
     private final UncutFrame uncut = new UncutFrame();
     private final FrameMemory cut = new FrameMemory(1, Limits.CUT_LENGTH_MAX);
@@ -121,7 +122,7 @@ final class VxlanReader {
         }
         int tunnelId = VxlanLayout.tunnelId(buffer, offset);
         boolean left = LeftChecksum.complete(buffer, frame, frameLength);
-        boolean isUncut = left && uncut.wrap(buffer, frame, frameLength, localMtu);
+        boolean isUncut = left && uncut.wrap(buffer, frame, frameLength, localMtu.getAsInt());
         if (!SpecialFrame.isSpecial(buffer, frame, frameLength)) {
             count(path, tunnelId, isUncut ? uncut.count() : 1, frameLength);
         }

@@ -29,5 +29,11 @@ public final class FastControl {
     /** Acknowledges {@link #HEARTBEAT_MISSED}, and so proves that the sender's daemon runs. */
     public static final int MISSED_ACK = 7;
 
+    /** The packet size of the longest heartbeat that has just arrived, in two bytes; or 0. */
+    public static final int PROBE_REPORT = 8;
+
+    /** The packet size of the sender's full heartbeats from now on, in two bytes. */
+    public static final int PATH_LIMIT = 9;
+
     private FastControl() {}
 }

@@ -20,7 +20,10 @@ public final class FastHeartbeat {
     static final int LENGTH_REQUEST = 25;
 
     /** Bytes of a heartbeat that requests a short one and one of full length. */
-    static final int LENGTH_FULL_REQUEST = 26;
+    public static final int LENGTH_FULL_REQUEST = 26;
+
+    /** Bytes of a heartbeat that requests {@link FastControl#PROBE_REPORT}. */
+    public static final int LENGTH_REPORT_REQUEST = 27;
 
     /** Bytes of a short heartbeat that says that fewer will follow. */
     public static final int LENGTH_QUIET = 32;
@@ -49,6 +52,11 @@ public final class FastHeartbeat {
     /** Whether a heartbeat of this length asks for an immediate response. */
     public static boolean isRequest(int length) {
         return length == LENGTH_REQUEST || length == LENGTH_FULL_REQUEST;
+    }
+
+    /** Whether a heartbeat of this length tests what the path carries. */
+    public static boolean isLong(int length) {
+        return length > LENGTH_QUIET;
     }
 
     /** The UID of the connection that a heartbeat is about. */

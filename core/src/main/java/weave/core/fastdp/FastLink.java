@@ -74,7 +74,6 @@ public final class FastLink {
 
     private final FastLinkActions actions;
     private final long connectionUid;
-    private final int fullLength;
     private final FastPace pace;
     private final boolean quick;
     private final int timeScale;
@@ -87,6 +86,10 @@ public final class FastLink {
     private final Deadline fullTimeout = new Deadline();
     private final HeartbeatRequests requests;
 
+    /** The length of our full heartbeats, and of the neighbour's. */
+    private int fullLength;
+
+    private int fullLengthThere;
     private UdpAddress remoteIp;
     private long intervalNanos;
 
@@ -145,6 +148,7 @@ public final class FastLink {
         this.connectionUid = connectionUid;
         this.remoteIp = remoteIp;
         this.fullLength = fullLength;
+        fullLengthThere = fullLength;
         this.pace = pace;
         quick = pace != FastPace.SLOW;
         this.timeScale = timeScale;
@@ -163,6 +167,12 @@ public final class FastLink {
         intervalNanos = FIRST_NANOS / timeScale;
         timeout.set(nowNanos + SLOW_TIMEOUT_NANOS / timeScale);
         beat(nowNanos);
+    }
+
+    /** Changes the frame length of our full heartbeats, and the one expected of the neighbour's. */
+    public void setFullLengths(int sent, int expected) {
+        fullLength = sent;
+        fullLengthThere = expected;
     }
 
     /** Takes a control message whose payload does not matter. Unknown tags are ignored. */
@@ -210,7 +220,7 @@ public final class FastLink {
         boolean missedBefore = isMissed();
         silence = null;
         excusedNanos = 0;
-        if (length >= fullLength) {
+        if (length >= fullLengthThere) {
             fullMissed = false;
             fullTimeout.set(nowNanos + FULL_TIMEOUT_NANOS);
         } else if (pace == FastPace.REPEATING && FastHeartbeat.isRequest(length)) {
@@ -221,7 +231,7 @@ public final class FastLink {
         }
         // An earlier request might leave unencrypted, and its only acknowledgement be ignored.
         if (pace == FastPace.REPEATING && confirmed) {
-            requests.received(length >= fullLength, quickThere && !quietThere, nowNanos);
+            requests.received(length >= fullLengthThere, quickThere && !quietThere, nowNanos);
         }
         listen(nowNanos);
         if (first || quick && missedBefore && !isMissed()) {
@@ -435,7 +445,7 @@ public final class FastLink {
                     : mismatch;
         }
         return fullMissed
-                ? "no heartbeat of " + fullLength + " bytes received"
+                ? "no heartbeat of " + fullLengthThere + " bytes received"
                 : "the peer is not receiving our heartbeats";
     }
 }

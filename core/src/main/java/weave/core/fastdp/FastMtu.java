@@ -2,6 +2,7 @@ package weave.core.fastdp;
 
 import weave.core.frame.Ipv4;
 import weave.core.frame.Ipv6;
+import weave.core.sleeve.SleeveLayout;
 
 /**
  * How long packets of containers and of the underlay may be; nowhere else is this computed. All
@@ -29,6 +30,9 @@ public final class FastMtu {
 
     /** Linux disables IPv6 on an interface with a smaller MTU. */
     public static final int IPV6_MIN = 1280;
+
+    /** The largest MTU of common switches. Only virtual links have more. */
+    public static final int JUMBO_MAX = 9216;
 
     private static final int VXLAN_OVERHEAD = 50;
     private static final int ESP_OVERHEAD = 34;
@@ -65,7 +69,21 @@ public final class FastMtu {
         return advised(underlayMtu - (isIpv6 ? IPV6_EXTRA : 0));
     }
 
-    /** The same, but it leaves no room for unused encryption where that would cost IPv6. */
+    /**
+     * The MTU that {@code --mtu=auto} derives from an uplink's. It has room for ESP and for
+     * encrypted sleeve, because a host may begin to encrypt or fall back at any time.
+     */
+    public static int automatic(int underlayMtu, boolean isIpv6) {
+        int usable = Math.min(underlayMtu, JUMBO_MAX);
+        int fitting =
+                Math.min(advised(usable, isIpv6), SleeveLayout.largestMtu(usable, true, isIpv6));
+        return Math.max(IPV6_MIN, fitting);
+    }
+
+    /**
+     * The same as {@link #advised(int, boolean)}, but it leaves no room for unused encryption where
+     * that would cost IPv6.
+     */
     public static int advised(int underlayMtu, boolean encrypted, boolean isIpv6) {
         int advised = advised(underlayMtu, isIpv6);
         return largest(underlayMtu, encrypted, isIpv6) >= IPV6_MIN

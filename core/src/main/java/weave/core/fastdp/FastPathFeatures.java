@@ -2,7 +2,7 @@ package weave.core.fastdp;
 
 import java.util.Optional;
 
-/** The optional features of a fast datapath: probes, direct routing and frame counts. */
+/** The optional features of a fast datapath: probes, limits, direct routing and frame counts. */
 public interface FastPathFeatures {
     /** Whether it sends and responds to probes. May be called on any thread. */
     default boolean hasProbes() {
@@ -17,6 +17,13 @@ public interface FastPathFeatures {
 
     /** Keeps a probed neighbour off the bypass for this reason; an empty reason ends that. */
     default void holdPlainPath(long peer, String reason) {}
+
+    /**
+     * Sets the longest packet for a neighbour. The kernel leaves longer ones to user space.
+     *
+     * @param mtu in bytes, or {@link KernelDatapath#NO_LIMIT}
+     */
+    default void limit(long peer, int mtu) {}
 
     /** Whether direct routing is enabled. May be called on any thread. */
     default boolean hasDirectRouting() {

@@ -29,6 +29,9 @@ public interface KernelDatapath extends FastPathFeatures, AutoCloseable {
      */
     int GRACE_SECONDS = 30;
 
+    /** For {@link #limit}: the path and the neighbour take all that this host's MTU allows. */
+    int NO_LIMIT = 0;
+
     /** The name of the datapath, as operators know it: {@code "vxlan"}, {@code "odp"}. */
     String name();
 

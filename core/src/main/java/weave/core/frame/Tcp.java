@@ -21,8 +21,14 @@ public final class Tcp {
     public static final int CHECKSUM_OFFSET = 16;
 
     public static final int FLAG_FIN = 0x01;
+    public static final int FLAG_SYN = 0x02;
     public static final int FLAG_PSH = 0x08;
     public static final int FLAG_CWR = 0x80;
+
+    public static final int OPTION_END = 0;
+    public static final int OPTION_NOP = 1;
+    public static final int OPTION_MSS = 2;
+    public static final int OPTION_MSS_LENGTH = 4;
 
     private static final int DATA_OFFSET = 12;
     private static final int WORD = 4;

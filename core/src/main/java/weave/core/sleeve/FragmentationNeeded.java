@@ -81,7 +81,7 @@ public final class FragmentationNeeded {
         int ip = at + header;
         int icmp = ip + Ipv4.HEADER_LENGTH_MIN;
         writeIp(frame, original, to, ip, ICMP_HEADER_LENGTH + quoted);
-        writeIcmp(frame, original, quoted, PathDecision.mtuBehind(header, mtu), to, icmp);
+        writeIcmp(frame, original, quoted, Oversize.mtuBehind(header, mtu), to, icmp);
         return Ethernet.pad(to, at, icmp + ICMP_HEADER_LENGTH + quoted - at);
     }
 

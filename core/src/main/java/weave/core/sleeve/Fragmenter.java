@@ -1,5 +1,7 @@
 package weave.core.sleeve;
 
+import java.nio.ByteOrder;
+import java.util.concurrent.ThreadLocalRandom;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import weave.core.frame.Ethernet;
@@ -8,7 +10,7 @@ import weave.core.frame.Ipv4;
 import weave.core.frame.VlanTags;
 
 /**
- * Fragments IPv4 frames for a path that loses fragmented datagrams: RFC 791, section 3.2. Every
+ * Fragments IPv4 frames, also those with DF, which their pieces lose: RFC 791, section 3.2. Every
  * piece keeps the Ethernet header and all of the IPv4 header, options included. Used by one thread;
  * wraps one frame at a time.
  */
@@ -20,6 +22,7 @@ public final class Fragmenter {
     private int payloadLength;
     private int pieceLength;
     private int count;
+    private int identification;
 
     /**
      * Looks at a frame that is too big for the path.
@@ -42,7 +45,7 @@ public final class Fragmenter {
         count = 0;
         if (FrameClass.isIpv4(FrameClass.behindTags(buffer, frameOffset, length))) {
             linkLength = VlanTags.headerLength(buffer, frameOffset, length);
-            count = count(length, PathDecision.mtuBehind(linkLength, mtu));
+            count = count(length, Oversize.mtuBehind(linkLength, mtu));
         }
         return count;
     }
@@ -62,7 +65,8 @@ public final class Fragmenter {
         to.putBytes(at, buffer, frameOffset, headers);
         to.putBytes(at + headers, buffer, frameOffset + headers + position, length);
         int ip = at + linkLength;
-        int field = Ipv4.fragmentField(buffer, frameOffset + linkLength);
+        to.putShort(ip + Ipv4.IDENTIFICATION_OFFSET, (short) identification, ByteOrder.BIG_ENDIAN);
+        int field = Ipv4.fragmentField(buffer, frameOffset + linkLength) & ~Ipv4.FLAG_DF;
         field += position / Ipv4.FRAGMENT_UNIT;
         if (index < count - 1) {
             field |= Ipv4.FLAG_MF;
@@ -79,6 +83,11 @@ public final class Fragmenter {
         payloadLength = packetLength - headerLength;
         pieceLength = (mtu - headerLength) / Ipv4.FRAGMENT_UNIT * Ipv4.FRAGMENT_UNIT;
         int first = Ipv4.fragmentField(buffer, ip) & Ipv4.FRAGMENT_OFFSET_MASK;
+        identification = Ipv4.identification(buffer, ip);
+        if (identification == 0 && Ipv4.fragmentField(buffer, ip) == Ipv4.FLAG_DF) {
+            // Its sender did not expect fragments, RFC 6864.
+            identification = ThreadLocalRandom.current().nextInt();
+        }
         if (Ipv4.totalLength(buffer, ip) > available
                 || pieceLength <= 0
                 || first + payloadLength / Ipv4.FRAGMENT_UNIT > Ipv4.FRAGMENT_OFFSET_MASK) {

@@ -81,7 +81,7 @@ public final class PacketTooBig {
         writeIp(frame, original, to, ip);
         to.putInt(icmp, 0);
         to.putByte(icmp, (byte) TYPE);
-        int named = Math.max(MTU_MIN, PathDecision.mtuBehind(header, mtu));
+        int named = Math.max(MTU_MIN, Oversize.mtuBehind(header, mtu));
         to.putInt(icmp + MTU_OFFSET, named, ByteOrder.BIG_ENDIAN);
         to.putBytes(icmp + ICMP_HEADER_LENGTH, frame, original, ICMP_LENGTH - ICMP_HEADER_LENGTH);
         int sum = Checksum.add(Checksum.pseudoHeaderIpv6(to, ip, ICMPV6), ICMP_LENGTH);

@@ -59,7 +59,7 @@ class FastDatapathTest {
                     1,
                     List.of(new MemoryPort()),
                     null,
-                    1500,
+                    FRAME_LENGTH - 14,
                     tuning,
                     endpoints,
                     List.of(),
@@ -90,7 +90,6 @@ class FastDatapathTest {
                 path,
                 new OverlayRequest(
                         new PeerName(PEER), "", 77, true, address, address, null, Map.of()),
-                FRAME_LENGTH,
                 FastPace.QUICK,
                 1,
                 engine,

@@ -49,7 +49,6 @@ class UserSpaceOverlayTest {
     private final FastDatapathOverlay overlay =
             new FastDatapathOverlay(
                     PORT,
-                    1376,
                     1,
                     engine,
                     new Conductor(engine),

@@ -155,17 +155,20 @@ class ChecksumsLeftTest {
 
     @Test
     void shouldReachTheContainerWhenSegmentsAreLongerThanThePathCarries() {
-        // IPv6 is not answered by us; such datagrams are the underlay's to fragment.
+        // An IPv6 sender cannot go below 1280 bytes, so its segments are fragmented.
         a.leavesChecksums = true;
         a.connect(b, 900);
         byte[] sent = superFrameIpv6(4_000);
         a.port.putWithHeader(sent);
         List<byte[]> arrived = new ArrayList<>();
-        int headers = HEADERS + 20;
+        int fragmentHeader = 10 + 14 + 40;
         run(() -> {
             arrived.addAll(b.takeWithHeaders());
-            return arrived.stream().mapToInt(f -> f.length - 10 - headers).sum() == 4_000;
+            long segments = arrived.stream().filter(f -> (f[fragmentHeader + 3] & 1) == 0).count();
+            int bytes = arrived.stream().mapToInt(f -> f.length - fragmentHeader - 8).sum();
+            return bytes == 4_000 + segments * (HEADERS - 14 - 20);
         });
+        assertTrue(arrived.stream().allMatch(f -> f.length <= 10 + 14 + 900));
     }
 
     @Test

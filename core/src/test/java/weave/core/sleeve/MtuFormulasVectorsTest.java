@@ -19,7 +19,7 @@ final class MtuFormulasVectorsTest {
         if (vector.has("TooBig")) {
             int length = vector.get("FrameLen").asInt();
             int mtu = vector.get("MTU").asInt();
-            assertEquals(vector.get("TooBig").asBoolean(), PathDecision.isTooBig(length, mtu));
+            assertEquals(vector.get("TooBig").asBoolean(), Oversize.exceeds(length, mtu));
             return;
         }
         boolean sealed = vector.get("Encrypted").asBoolean();

@@ -1,10 +1,15 @@
 package weave.core.sleeve;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.frame.Checksum;
 import weave.core.frame.Ipv4;
+import weave.core.frame.Ipv6;
+import weave.testkit.Seed;
 
 /** IPv6 and tagged IPv4 that exceed the inner MTU. */
 final class OversizedFramesTest {
@@ -32,7 +39,7 @@ final class OversizedFramesTest {
     void shouldAnswerPacketTooBigWhenIpv6ExceedsThePath(String tags, int mtu, int named) {
         UnsafeBuffer frame = frame(tags, IPV6, PACKET);
         int ip = 14 + tags.length() / 2;
-        assertEquals(PathDecision.ANSWER_TOO_BIG, decide(frame, false, true));
+        assertEquals(Oversize.FRAGMENT | Oversize.ANSWER, decide(frame, false));
         assertEquals(ip + 1280, PacketTooBig.write(frame, 0, frame.capacity(), mtu, out, 0));
         assertEquals(SWAPPED + tags + "86dd6000000004d83a40" + TWO + ONE + "0200", hex(0, ip + 42));
         assertEquals(named, out.getInt(ip + 44, ByteOrder.BIG_ENDIAN));
@@ -52,26 +59,115 @@ final class OversizedFramesTest {
                 "810000018100000281000003" + IPV6,
                 "88b5"
             })
-    void shouldLeaveItToTheUnderlayWhenNoAnswerIsAllowed(String packet) {
+    void shouldNotAnswerWhenTheRfcForbidsIt(String packet) {
         UnsafeBuffer frame = frame("", packet, PACKET);
-        assertEquals(PathDecision.SEND_NON_DF, decide(frame, false, false));
+        assertEquals(0, decide(frame, false) & Oversize.ANSWER);
         assertEquals(0, PacketTooBig.write(frame, 0, frame.capacity(), 1318, out, 0));
     }
 
     @Test
     void shouldNotAnswerWhenFloodedOrWithinTheMinimumMtu() {
-        assertEquals(PathDecision.SEND_NON_DF, decide(frame("", IPV6, PACKET), true, false));
-        assertEquals(PathDecision.SEND_NON_DF, decide(frame("81000005", IPV6, 1280), false, false));
+        assertEquals(Oversize.FRAGMENT, decide(frame("", IPV6, PACKET), true));
+        assertEquals(Oversize.FRAGMENT, decide(frame("81000005", IPV6, 1280), false));
         UnsafeBuffer superFrame = frame("", IPV6, 9000);
-        assertEquals(
-                PathDecision.SEND_NON_DF,
-                PathDecision.decideTooBig(superFrame, 0, 9014, 1294, false, false));
+        assertEquals(Oversize.FRAGMENT, Oversize.decide(superFrame, 0, 1294, false));
+    }
+
+    @Test
+    void shouldFragmentOnlyUdpWhenIpv4HasDf() {
+        UnsafeBuffer tcp = frame("", IPV4_DF.replace("4011", "4006"), PACKET);
+        assertEquals(Oversize.ANSWER, decide(tcp, false));
+        assertEquals(Oversize.DROP, decide(tcp, true));
+        assertEquals(Oversize.FRAGMENT, decide(frame("", IPV4_DF, PACKET), true));
+        assertEquals(Oversize.NOT_IP, decide(frame("", "88b5", PACKET), false));
+    }
+
+    @Test
+    void shouldRebuildThePayloadWhenIpv6FragmentsAreSplitAgain() {
+        Random random = new Random(Seed.next(OversizedFramesTest.class));
+        for (int round = 0; round < 200; round++) {
+            int options = 8 * random.nextInt(3);
+            String header =
+                    options == 0
+                            ? IPV6
+                            : IPV6.replace("1140", "0040")
+                                    + "11"
+                                    + HEX.toHexDigits((byte) (options / 8 - 1));
+            UnsafeBuffer frame = frame("81000005", header, PACKET);
+            int start = 18 + 40 + options;
+            byte[] payload = new byte[frame.capacity() - start];
+            random.nextBytes(payload);
+            frame.putBytes(start, payload);
+            int mtu = random.nextInt(100, 600);
+
+            List<UnsafeBuffer> pieces =
+                    split(frame, random.nextInt(600, PACKET)).stream()
+                            .flatMap(piece -> split(piece, mtu).stream())
+                            .toList();
+
+            byte[] joined = new byte[payload.length];
+            for (UnsafeBuffer piece : pieces) {
+                int field = piece.getShort(start + 2, ByteOrder.BIG_ENDIAN);
+                assertTrue(piece.capacity() <= mtu + 14);
+                assertEquals(piece.capacity() - 58, Ipv6.payloadLength(piece, 18));
+                assertEquals(44, piece.getByte(options == 0 ? 24 : 58));
+                assertEquals(Ipv4.PROTOCOL_UDP, piece.getByte(start));
+                assertEquals(pieces.getFirst().getInt(start + 4), piece.getInt(start + 4));
+                assertEquals(piece.equals(pieces.getLast()) ? 0 : 1, field & 1);
+                piece.getBytes(start + 8, joined, field & ~7, piece.capacity() - start - 8);
+            }
+            assertArrayEquals(payload, joined);
+        }
+    }
+
+    @Test
+    void shouldStayWithinTheFrameWhenItsHeadersAreRandom() {
+        Random random = new Random(Seed.next(OversizedFramesTest.class));
+        int[] values = {0, 1, 2, 4, 6, 17, 43, 44, 60, 0x45, 0x4F, 0xF0, 0xFF};
+        for (int round = 0; round < 20_000; round++) {
+            UnsafeBuffer frame =
+                    frame("", random.nextBoolean() ? IPV6 : IPV4_DF, random.nextInt(PACKET + 20));
+            for (int i = 0; i < 12 && frame.capacity() > 14; i++) {
+                int at = random.nextInt(14, Math.min(90, frame.capacity()));
+                frame.putByte(at, (byte) values[random.nextInt(values.length)]);
+            }
+            decide(frame, false);
+            MssClamp.apply(frame, 0, frame.capacity(), 600);
+            split(frame, 600).forEach(piece -> assertTrue(piece.capacity() <= 614));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0204230001010402, 2, 1360",
+        "0102042300000000, 3, 1360",
+        "0402020405000000, 4, 1280",
+        "0002042300000000, 3, 8960"
+    })
+    void shouldLowerTheMssAndKeepTheChecksumWhenASynOffersTooMuch(
+            String options, int at, int expected) {
+        String syn = "03e807d000000001000000007002ffff00000000" + options;
+        UnsafeBuffer frame = frame("", IPV4_DF.replace("4011", "4006") + syn, 48);
+        int before = Checksum.sum(frame, 34, 28);
+
+        MssClamp.apply(frame, 0, frame.capacity(), 1400);
+
+        assertEquals(expected, frame.getShort(54 + at, ByteOrder.BIG_ENDIAN));
+        assertEquals(before, Checksum.sum(frame, 34, 28));
+    }
+
+    private List<UnsafeBuffer> split(UnsafeBuffer frame, int mtu) {
+        IpFragmenter fragmenter = new IpFragmenter();
+        return IntStream.range(0, fragmenter.wrap(frame, 0, frame.capacity(), mtu))
+                .mapToObj(i -> Arrays.copyOf(out.byteArray(), fragmenter.write(i, out, 0)))
+                .map(UnsafeBuffer::new)
+                .toList();
     }
 
     @Test
     void shouldAnswerInTheVlanWhenTaggedIpv4HasDf() {
         UnsafeBuffer frame = frame("81000005", IPV4_DF, PACKET);
-        assertEquals(PathDecision.ANSWER_TOO_BIG, decide(frame, false, true));
+        assertEquals(Oversize.FRAGMENT | Oversize.ANSWER, decide(frame, false));
         assertEquals(
                 18 + 56,
                 FragmentationNeeded.writeBehindTags(frame, 0, frame.capacity(), 1318, out, 0));
@@ -82,8 +178,7 @@ final class OversizedFramesTest {
     @Test
     void shouldKeepTheTagsOnEveryPieceWhenTaggedIpv4IsFragmented() {
         UnsafeBuffer frame = frame("88a8000781000005", IPV4, PACKET);
-        assertEquals(PathDecision.SEND_NON_DF, decide(frame, false, true));
-        assertEquals(PathDecision.FRAGMENT, decide(frame, false, false));
+        assertEquals(Oversize.FRAGMENT, decide(frame, false));
         Fragmenter fragmenter = new Fragmenter();
         assertEquals(2, fragmenter.wrapBehindTags(frame, 0, frame.capacity(), 1318));
         int[] payloads = {1288, 68};
@@ -103,16 +198,15 @@ final class OversizedFramesTest {
         byte[] whole = frame("88a8000781000005", packet, PACKET).byteArray();
         for (int length = 0; length < whole.length; length++) {
             UnsafeBuffer frame = new UnsafeBuffer(Arrays.copyOf(whole, length));
-            decide(frame, false, false);
+            decide(frame, false);
             PacketTooBig.write(frame, 0, length, 1318, out, 0);
             FragmentationNeeded.writeBehindTags(frame, 0, length, 1318, out, 0);
             assertEquals(0, new Fragmenter().wrapBehindTags(frame, 0, length, 1318));
         }
     }
 
-    private static int decide(UnsafeBuffer frame, boolean flooded, boolean fragmentsPass) {
-        int length = frame.capacity();
-        return PathDecision.decideTooBig(frame, 0, length, length, flooded, fragmentsPass);
+    private static int decide(UnsafeBuffer frame, boolean flooded) {
+        return Oversize.decide(frame, 0, frame.capacity(), flooded);
     }
 
     private static UnsafeBuffer frame(String tags, String packet, int packetLength) {

@@ -111,7 +111,7 @@ final class LimitReconciler implements AutoCloseable {
                         paths,
                         path -> uplinks.getOrDefault(path.link(), List.of()),
                         vxlanMax,
-                        node.mtu());
+                        host.link(node.bridge()).map(Link::mtu).orElse(node.mtu()));
         GsoSizes sizes = hysteresis.follow(allowance.sizes(), nowNanos);
         // Received packets need a wide path too, whatever the containers may send.
         int largest =

@@ -25,10 +25,13 @@ import weave.tools.support.FileTrouble;
  * <pre>
  *   ident NEWLINE port index NEWLINE cidr … NEWLINE network
  * </pre>
+ *
+ * An empty file beside it marks an interface whose MTU the runtime has requested.
  */
 final class AttachmentFiles {
     private static final Logger LOG = System.getLogger("weaved.cni");
     private static final int FIELDS = 4;
+    private static final String OWN_MTU = ".mtu";
 
     private final Path folder;
     private final Map<Attachment, Entry> entries = new ConcurrentHashMap<>();
@@ -75,6 +78,9 @@ final class AttachmentFiles {
                 Files.createDirectories(folder);
             }
             Files.writeString(file, text);
+            if (spec.mtu().isPresent()) {
+                Files.writeString(folder.resolve(spec.attachment().port() + OWN_MTU), "");
+            }
         } catch (IOException e) {
             LOG.log(Level.WARNING, "cannot write " + file + ": " + FileTrouble.reason(e));
         }
@@ -85,9 +91,14 @@ final class AttachmentFiles {
         Path file = file(attachment);
         try {
             Files.deleteIfExists(file);
+            Files.deleteIfExists(folder.resolve(attachment.port() + OWN_MTU));
         } catch (IOException e) {
             LOG.log(Level.WARNING, "cannot delete " + file + ": " + FileTrouble.reason(e));
         }
+    }
+
+    static boolean hasOwnMtu(Path folder, String port) {
+        return Files.exists(folder.resolve(port + OWN_MTU));
     }
 
     Optional<Entry> find(Attachment attachment) {

@@ -140,7 +140,7 @@ final class AttachmentManager {
     }
 
     private AddProcedure add(InterfaceSpec spec) {
-        int mtu = spec.mtu().orElse(target.mtu());
+        int mtu = spec.mtu().orElseGet(target.mtu());
         return new AddProcedure(spec, mtu, this, host, pool, registry, files);
     }
 

@@ -46,7 +46,7 @@ final class CniServer implements AutoCloseable {
     private static final Path REQUESTED = FOLDER.resolve("cni-requested");
 
     private static final Path DELETIONS = FOLDER.resolve("cni-deletions");
-    private static final Path ATTACHMENTS = FOLDER.resolve("cni-attachments");
+    static final Path ATTACHMENTS = FOLDER.resolve("cni-attachments");
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
     private final String bridge;

@@ -122,6 +122,11 @@ public final class CniService implements Service {
         return workload.name().isEmpty() ? workload.containerId() : workload.displayName();
     }
 
+    /** Whether the runtime has requested the MTU of the interface with this port. */
+    public static boolean hasOwnMtu(String bridge, String port) {
+        return AttachmentFiles.hasOwnMtu(CniServer.ATTACHMENTS.resolve(bridge), port);
+    }
+
     @Override
     public String name() {
         return "cni";

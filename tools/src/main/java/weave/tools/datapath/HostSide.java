@@ -144,7 +144,7 @@ public record HostSide(
         closer.add(datapath.bypass());
         inheritHostProgram(config.bridge(), datapath.bridgePort());
         bridge.attach(datapath.bridgePort());
-        LOG.log(Level.INFO, "Bridge " + config.bridge() + ", MTU " + config.node().mtu());
+        LOG.log(Level.INFO, "Bridge " + config.bridge() + ", MTU " + config.mtu().getAsInt());
         return datapath;
     }
 

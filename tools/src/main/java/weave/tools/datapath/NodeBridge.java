@@ -35,8 +35,8 @@ public final class NodeBridge {
                     throw new HostException(mismatch(config, type));
                 });
         return isBridged
-                ? WeaveBridge.claim(config.bridge(), self, config.node().mtu())
-                : WeaveDatapath.claim(config.bridge(), self, config.node().mtu());
+                ? WeaveBridge.claim(config.bridge(), self, config.mtu())
+                : WeaveDatapath.claim(config.bridge(), self, config.mtu().getAsInt());
     }
 
     /** Whether this kernel can do without a bridge; told if not. */

@@ -156,14 +156,14 @@ public record NodeDatapath(
         // Its tunnels would be in the way.
         removeOdp(config);
         try {
-            openTap(tap, config.node().mtu());
+            openTap(tap, config.mtu().getAsInt());
             OdpDatapath odp =
                     new OdpDatapath(
                             new OdpSettings(
                                     config.bridge(),
                                     tap,
                                     Optional.empty(),
-                                    config.node().mtu(),
+                                    config.mtu().getAsInt(),
                                     config.tuning().dscp(),
                                     config.node().isEncrypted()));
             return chosen(
@@ -249,14 +249,14 @@ public record NodeDatapath(
         }
         try {
             OdpNames names = OdpNames.of(config.bridge());
-            connect(names, tap, config.node().mtu());
+            connect(names, tap, config.mtu().getAsInt());
             return Optional.of(
                     new OdpDatapath(
                             new OdpSettings(
                                     config.datapath().odpName(),
                                     tap,
                                     Optional.of(names.datapathEnd()),
-                                    config.node().mtu(),
+                                    config.mtu().getAsInt(),
                                     config.tuning().dscp(),
                                     config.node().isEncrypted())));
         } catch (LinuxException refused) {

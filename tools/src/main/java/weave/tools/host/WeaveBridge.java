@@ -1,6 +1,7 @@
 package weave.tools.host;
 
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import weave.core.peer.PeerName;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
@@ -30,10 +31,10 @@ public final class WeaveBridge implements ContainerSwitch {
 
     private final String name;
     private final PeerName peer;
-    private final int mtu;
+    private final IntSupplier mtu;
     private final boolean made;
 
-    private WeaveBridge(String name, PeerName peer, int mtu, boolean made) {
+    private WeaveBridge(String name, PeerName peer, IntSupplier mtu, boolean made) {
         this.name = name;
         this.peer = peer;
         this.mtu = mtu;
@@ -61,19 +62,19 @@ public final class WeaveBridge implements ContainerSwitch {
      * Makes the bridge, or takes over the one that is there, and switches it on.
      *
      * @param peer whose name becomes its MAC
-     * @param mtu of the bridge and of its TAP, in bytes
+     * @param mtu gives that of the bridge and of its TAP, in bytes, also when they are restored
      * @throws HostException if the kernel refuses
      */
-    public static WeaveBridge claim(String name, PeerName peer, int mtu) {
+    public static WeaveBridge claim(String name, PeerName peer, IntSupplier mtu) {
         try (Links links = new Links()) {
             Optional<Link> present = links.byName(name);
             present.ifPresent(WeaveBridge::checkKind);
             Link bridge;
             if (present.isPresent()) {
                 bridge = present.get();
-                adopt(links, bridge, peer, mtu);
+                adopt(links, bridge, peer, mtu.getAsInt());
             } else {
-                bridge = links.createBridge(name, peer.value(), mtu);
+                bridge = links.createBridge(name, peer.value(), mtu.getAsInt());
             }
             InterfaceSettings.ofMember(name);
             links.setUp(bridge);
@@ -146,7 +147,7 @@ public final class WeaveBridge implements ContainerSwitch {
         WeaveBridge bridge = claim(name, peer, mtu);
         if (isOfPair(tap)) {
             try (Links links = new Links()) {
-                OdpNames.of(name).connect(links, mtu);
+                OdpNames.of(name).connect(links, mtu.getAsInt());
             } catch (LinuxException refused) {
                 throw explained(name, refused);
             }
@@ -170,7 +171,7 @@ public final class WeaveBridge implements ContainerSwitch {
                     links.byName(name)
                             .orElseThrow(() -> new LinuxException("find " + name, Errno.ENODEV));
             InterfaceSettings.ofPort(tap);
-            links.setMtu(port, mtu);
+            links.setMtu(port, mtu.getAsInt());
             links.setMaster(port, bridge);
             links.setUp(port);
         } catch (LinuxException refused) {

@@ -15,6 +15,7 @@ import weave.tools.kubernetes.setup.ClusterSafeguards;
 import weave.tools.kubernetes.setup.KubernetesOptions;
 import weave.tools.kubernetes.setup.KubernetesSettings;
 import weave.tools.kubernetes.setup.PodNetwork;
+import weave.tools.kubernetes.setup.Safeguards;
 import weave.tools.support.task.Scheduler;
 
 /** Adds the flags that a Kubernetes cluster supplies to those of the command line. */
@@ -76,6 +77,10 @@ final class ClusterFlags {
                         : safeguards.get().choose(scheduler);
         PodNetwork.Choice network = pods.isEmpty() ? PodNetwork.Choice.none() : pods.get().choose();
         List<String> all = new ArrayList<>(recorded.flags());
+        if (environment.variable("WEAVE_MTU") != null) {
+            // A flag would override the operator's variable.
+            all.remove(Safeguards.AUTOMATIC_MTU);
+        }
         all.addAll(network.flags());
         all.addAll(arguments);
         boolean isSame = all.equals(arguments);

@@ -76,9 +76,9 @@ public final class DaemonConfig {
         return (S) settings.get(group);
     }
 
-    OverlayMtu overlayMtu() {
+    OverlayMtu overlayMtu(int bytes) {
         boolean hasIpv6 = of(IpamOptions.class).flatMap(ipam -> ipam.ipv6().prefix()).isPresent();
-        return new OverlayMtu(node.mtu(), hasIpv6);
+        return new OverlayMtu(bytes, hasIpv6);
     }
 
     DnsConfig dns() {
@@ -103,6 +103,7 @@ public final class DaemonConfig {
                 node,
                 of(DatapathOptions.class),
                 of(TuningOptions.class),
-                of(IpamOptions.class).map(IpamSettings::range));
+                of(IpamOptions.class).map(IpamSettings::range),
+                node::mtu);
     }
 }

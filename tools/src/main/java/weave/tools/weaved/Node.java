@@ -56,6 +56,7 @@ import weave.tools.datapath.RevokedTrust;
 import weave.tools.datapath.uplink.UplinkMetrics;
 import weave.tools.docker.plugin.PluginOptions;
 import weave.tools.host.WeaveBridge;
+import weave.tools.host.monitor.HostState;
 import weave.tools.ipam.FreeRange;
 import weave.tools.ipam.IpamOptions;
 import weave.tools.membership.MemberFiles;
@@ -66,8 +67,8 @@ import weave.tools.mesh.PasswordService;
 import weave.tools.mesh.StartPeers;
 import weave.tools.mesh.UnattendedAdmission;
 import weave.tools.mesh.diagnosis.NeighbourAddresses;
-import weave.tools.mesh.diagnosis.NeighbourMtus;
 import weave.tools.mesh.diagnosis.NodeFindings;
+import weave.tools.mtu.HostMtu;
 import weave.tools.policy.PolicyOptions;
 import weave.tools.policy.source.Takeover;
 import weave.tools.support.HostException;
@@ -114,7 +115,7 @@ public final class Node implements AutoCloseable {
     private MeshRouter mesh;
     private NodeServices features;
     private NeighbourAddresses neighbours;
-    private NeighbourMtus mtus;
+    private HostMtu mtu;
     private NodeFindings findings;
     private Optional<KeyLog> keyLog = Optional.empty();
     private volatile boolean ready;
@@ -166,6 +167,7 @@ public final class Node implements AutoCloseable {
         boolean isSuccessor = inherited.overlaps() || !inherited.peek(Resource.MESH).isEmpty();
         try {
             node.findName();
+            node.mtu = new HostMtu(node.config, node.store, HostState.KERNEL);
             node.host = openHost.apply(node);
             node.startDataplane();
             node.makeMesh();
@@ -239,7 +241,8 @@ public final class Node implements AutoCloseable {
         RevokedTrust.enforce(datapathConfig, store, inherited.overlaps());
         FreeRange.require(settings.of(IpamOptions.class), config);
         var tap = forwarding(HostSide.openTap(datapathConfig, inherited.take(Resource.TAP)));
-        return HostSide.open(scheduler, datapathConfig, name, tap, closer, this::endForWantOf);
+        DatapathConfig withMtu = datapathConfig.withMtu(mtu::bytes);
+        return HostSide.open(scheduler, withMtu, name, tap, closer, this::endForWantOf);
     }
 
     private <T extends AutoCloseable> T forwarding(T resource) {
@@ -255,7 +258,7 @@ public final class Node implements AutoCloseable {
                         config.host(),
                         config.port(),
                         host.uplink().takesVxlan(datapathConfig),
-                        config.mtu(),
+                        mtu.bytes(),
                         NodeState.countersFile(config.databasePrefix()),
                         host.tuning(),
                         config.timeScale());
@@ -297,7 +300,6 @@ public final class Node implements AutoCloseable {
                                         .mapToInt(fd -> fd)
                                         .findFirst());
         neighbours = new NeighbourAddresses(config.port());
-        mtus = new NeighbourMtus(settings.overlayMtu());
         NodeShortId shortId = new NodeShortId(store, name);
         NodeOverlays overlays = new NodeOverlays(datapathConfig, host, dataplane, loop, keyLog);
         overlays.addTo(services);
@@ -306,7 +308,7 @@ public final class Node implements AutoCloseable {
                         config.mesh(name, shortId.current(), overlays.sessions()),
                         loop,
                         host.screening(transport),
-                        overlays.list(sleeve -> mtus.announcing(neighbours.recording(sleeve))),
+                        overlays.list(sleeve -> mtu.observing(neighbours.recording(sleeve))),
                         routes,
                         new SecureRandom());
         overlays.follow(mesh, this::endForWantOf);
@@ -342,7 +344,7 @@ public final class Node implements AutoCloseable {
         services.require("confinement", host::confinement);
         features =
                 new NodeServices(services, scheduler, settings, store, host, dataplane, mesh, loop);
-        findings = features.addAll(identity, neighbours, mtus, this::isReady, inherited);
+        findings = features.addAll(identity, neighbours, mtu, this::isReady, inherited);
         // After the roster has been loaded: it decides at once, on the control loop.
         host.kernel().ifPresent(_ -> keepUnattendedPeers());
     }

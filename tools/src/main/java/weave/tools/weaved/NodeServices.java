@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import weave.core.dataplane.Dataplane;
 import weave.core.peer.PeerName;
@@ -16,6 +17,7 @@ import weave.gossip.membership.HostIdentity;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.store.StateStore;
+import weave.kernel.link.Link;
 import weave.tools.bigtcp.BigTcpOptions;
 import weave.tools.bigtcp.BigTcpService;
 import weave.tools.cni.CniService;
@@ -65,6 +67,8 @@ import weave.tools.mesh.hosts.HostService;
 import weave.tools.mesh.roaming.RoamingService;
 import weave.tools.mesh.traversal.TraversalOptions;
 import weave.tools.mesh.traversal.TraversalService;
+import weave.tools.mtu.HostMtu;
+import weave.tools.mtu.MtuService;
 import weave.tools.observe.page.LinksService;
 import weave.tools.observe.page.PageService;
 import weave.tools.observe.trace.PlaceResolver;
@@ -110,6 +114,7 @@ final class NodeServices {
     private final PortReconciler ports;
     private final Liveness liveness;
     private final Optional<ClusterWatches> cluster;
+    private Optional<MtuService> mtuService = Optional.empty();
     private Optional<BigTcpService> bigTcp = Optional.empty();
 
     /**
@@ -158,7 +163,7 @@ final class NodeServices {
     NodeFindings addAll(
             Optional<HostIdentity> member,
             NeighbourAddresses neighbours,
-            NeighbourMtus mtus,
+            HostMtu mtu,
             BooleanSupplier isReady,
             Inheritance inherited) {
         services.add("state", () -> Optional.of(new StateService(store)));
@@ -172,10 +177,12 @@ final class NodeServices {
         AddressPool pool = ipam.map(IpamService::pool).orElse(AddressPool.none());
         services.add(Ipv6Service.NAME, () -> ipam.map(_ -> new Ipv6Service(pool, node, mesh)));
         Optional<Supplier<IpamStatus>> ring = ipam.map(service -> service::status);
+        var mtus = new NeighbourMtus(() -> config.overlayMtu(mtu.bytes()), dataplane.fixedMtus());
         var findings = new NodeFindings(mesh, loop, services, isReady, neighbours, mtus, ring);
         var dns = services.add("dns", () -> dns(pool, inherited));
         var directory = services.add("directory", this::directory);
         services.add(DirectRoutingService.NAME, this::directRouting);
+        mtuService = services.add(MtuService.NAME, () -> mtuService(mtu));
         bigTcp = services.add(BigTcpService.NAME, this::bigTcp);
         var translation = services.add(ServiceTranslation.NAME, this::translation);
         services.require("endpoints", this::endpoints);
@@ -189,7 +196,7 @@ final class NodeServices {
         services.add(
                 FlowService.NAME, () -> hosts.map(all -> flows(all, metadata, policy, findings)));
         var attach =
-                localSwitch(policy)
+                localSwitch(policy, mtu)
                         .flatMap(target ->
                                 new ContainerServices(
                                                 config, target, store, loop, monitor, pool, dns,
@@ -197,7 +204,7 @@ final class NodeServices {
                                         .addTo(services, host.watch()));
         services.add("docker events", () -> monitor);
         var peers = services.add("peers", () -> Optional.of(new PeersService(mesh, loop, store)));
-        services.add(JoinService.NAME, () -> peers.map(direct -> join(ipam, direct)));
+        services.add(JoinService.NAME, () -> peers.map(direct -> join(ipam, direct, mtu)));
         services.add(TraversalService.NAME, this::traversal)
                 .ifPresent(
                         nat -> membership.orElseThrow().usePublicAddresses(nat::publicAddresses));
@@ -227,13 +234,14 @@ final class NodeServices {
     Map<String, String> datapathLines() {
         Map<String, String> lines = new LinkedHashMap<>();
         host.datapath().ifPresent(datapath -> lines.putAll(datapath.ways()));
+        mtuService.ifPresent(service -> lines.put("MTU", service.status()));
         bigTcp.ifPresent(service -> lines.put("BIG TCP", service.status()));
         return lines;
     }
 
-    private JoinService join(Optional<IpamService> ipam, PeersService peers) {
+    private JoinService join(Optional<IpamService> ipam, PeersService peers, HostMtu mtu) {
         Optional<Cidr> prefix = ipamSettings.flatMap(settings -> settings.ipv6().prefix());
-        return new JoinService(node, mesh, ipam.map(IpamService::ipam), prefix, peers);
+        return new JoinService(node, mtu::bytes, mesh, ipam.map(IpamService::ipam), prefix, peers);
     }
 
     private Optional<MembershipService> membership(Optional<HostIdentity> identity) {
@@ -241,6 +249,12 @@ final class NodeServices {
                 new DialAddresses(
                         node, host.state(), config.of(TraversalOptions.class).advertised());
         return Optional.of(new MembershipService(node, identity, mesh, loop, scheduler, addresses));
+    }
+
+    private Optional<MtuService> mtuService(HostMtu mtu) {
+        Predicate<Link> hasOwnMtu = port -> CniService.hasOwnMtu(node.bridge(), port.name());
+        return host.datapath()
+                .map(_ -> new MtuService(mtu, node, host.state(), dataplane, hasOwnMtu));
     }
 
     private Optional<BigTcpService> bigTcp() {
@@ -426,7 +440,7 @@ final class NodeServices {
     }
 
     /** Services add ports only through this, so none can join the switch without network policy. */
-    private Optional<LocalSwitch> localSwitch(Optional<PolicyService> policy) {
+    private Optional<LocalSwitch> localSwitch(Optional<PolicyService> policy, HostMtu mtu) {
         return host.datapath()
                 .map(datapath -> {
                     SwitchPorts plain = datapath.ports();
@@ -435,7 +449,7 @@ final class NodeServices {
                     return new LocalSwitch(
                             node.bridge(),
                             datapath.type(),
-                            node.mtu(),
+                            mtu::bytes,
                             guarded,
                             host.state(),
                             node.firewall(host.state()));

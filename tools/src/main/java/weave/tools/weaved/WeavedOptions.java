@@ -172,7 +172,9 @@ final class WeavedOptions {
     @Option(
             names = "--mtu",
             paramLabel = "<bytes>",
-            description = "MTU of the containers, 68 to 65521, the same on every host. [1376]")
+            description =
+                    "MTU of the containers, 68 to 65521, or auto to derive it from the uplink."
+                            + " [1376]")
     String mtu;
 
     @Option(
@@ -355,6 +357,7 @@ final class WeavedOptions {
         return new NodeConfig(
                 arguments.bridge(bridge),
                 arguments.mtu(mtu),
+                arguments.isMtuAutomatic(mtu),
                 arguments.host(host),
                 arguments.port(port),
                 arguments.name(name),

@@ -90,7 +90,7 @@ public final class AttachService implements Service {
                 new Attacher(
                         bridge,
                         target.ports(),
-                        config.mtu(),
+                        target.mtu(),
                         finder,
                         pool,
                         tracker,

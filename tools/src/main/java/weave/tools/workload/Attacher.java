@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Link;
@@ -39,7 +40,7 @@ public final class Attacher {
 
     private final String bridge;
     private final HostEnds host;
-    private final int mtu;
+    private final IntSupplier mtu;
     private final ContainerFinder finder;
     private final AddressPool pool;
     private final AttachmentTracker tracker;
@@ -59,7 +60,7 @@ public final class Attacher {
     Attacher(
             String bridge,
             SwitchPorts switchPorts,
-            int mtu,
+            IntSupplier mtu,
             ContainerFinder finder,
             AddressPool pool,
             AttachmentTracker tracker,
@@ -177,7 +178,7 @@ public final class Attacher {
     }
 
     private ContainerPlug plug(Container container) {
-        return new ContainerPlug(container, host, mtu, pool.twins());
+        return new ContainerPlug(container, host, mtu.getAsInt(), pool.twins());
     }
 
     private static Interface attachment(int port, long mac, List<Cidr> addresses, boolean isNamed) {
@@ -351,7 +352,7 @@ public final class Attacher {
     private void repairDisplaced(HostState state) {
         plumbing.lock();
         try {
-            new DisplacedInterfaces(host, mtu, pool.twins(), tracker, registry)
+            new DisplacedInterfaces(host, mtu.getAsInt(), pool.twins(), tracker, registry)
                     .repair(state.snapshot());
         } catch (LinuxException refused) {
             LOG.log(Level.WARNING, refused.getMessage());
@@ -389,7 +390,7 @@ public final class Attacher {
                     granted.add(address);
                 }
             }
-            return pool.twins().toConfigure(granted, mtu);
+            return pool.twins().toConfigure(granted, mtu.getAsInt());
         } catch (AttachException refused) {
             giveBack(ident, granted, before);
             throw refused;

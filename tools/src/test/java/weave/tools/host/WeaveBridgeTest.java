@@ -41,7 +41,7 @@ class WeaveBridgeTest {
     @Test
     void shouldMakeTheBridgeWhenThereIsNone() throws Exception {
         assertEquals(Optional.empty(), host.call(() -> WeaveBridge.nameOf("weave")));
-        host.call(() -> WeaveBridge.claim("weave", PEER, 1376));
+        host.call(() -> WeaveBridge.claim("weave", PEER, () -> 1376));
         String link = host.ip("-d link show weave");
         assertTrue(link.contains("link/ether 7a:01:02:03:04:05"), link);
         assertTrue(link.contains("mtu 1376"), link);
@@ -54,7 +54,7 @@ class WeaveBridgeTest {
     void shouldTakeOverTheBridgeThatIsThere() throws Exception {
         host.ip("link add weave type bridge mcast_snooping 1");
         host.ip("addr add 10.32.0.1/12 dev weave");
-        host.call(() -> WeaveBridge.claim("weave", PEER, 9000));
+        host.call(() -> WeaveBridge.claim("weave", PEER, () -> 9000));
         String link = host.ip("-d link show weave");
         assertTrue(link.contains("link/ether 7a:01:02:03:04:05"), link);
         assertTrue(link.contains("mtu 9000"), link);
@@ -64,7 +64,7 @@ class WeaveBridgeTest {
 
     @Test
     void shouldMakeTheTapAPort() throws Exception {
-        WeaveBridge bridge = host.call(() -> WeaveBridge.claim("weave", PEER, 1376));
+        WeaveBridge bridge = host.call(() -> WeaveBridge.claim("weave", PEER, () -> 1376));
         assertEquals("weave-tap", WeaveBridge.tapName("weave"));
         host.ip("tuntap add weave-tap mode tap");
         host.call(() -> {
@@ -84,8 +84,8 @@ class WeaveBridgeTest {
 
     @Test
     void shouldRemoveWhatItMadeAndNothingElseWhenTheStartFails() throws Exception {
-        WeaveBridge made = host.call(() -> WeaveBridge.claim("weave", PEER, 1376));
-        WeaveBridge found = host.call(() -> WeaveBridge.claim("weave", PEER, 1376));
+        WeaveBridge made = host.call(() -> WeaveBridge.claim("weave", PEER, () -> 1376));
+        WeaveBridge found = host.call(() -> WeaveBridge.claim("weave", PEER, () -> 1376));
         unclaim(found);
         assertEquals(Optional.of(PEER), host.call(() -> WeaveBridge.nameOf("weave")));
         unclaim(made);
@@ -102,7 +102,7 @@ class WeaveBridgeTest {
     @Test
     void shouldTellAndRestoreWhatSomebodyTookAway() throws Exception {
         host.ip("tuntap add weave-tap mode tap");
-        WeaveBridge bridge = host.call(() -> WeaveBridge.claim("weave", PEER, 1376));
+        WeaveBridge bridge = host.call(() -> WeaveBridge.claim("weave", PEER, () -> 1376));
         restore(bridge);
         assertEquals(Optional.empty(), host.call(() -> bridge.damage("weave-tap")));
         host.ip("link set weave-tap nomaster");
@@ -121,7 +121,7 @@ class WeaveBridgeTest {
 
     @Test
     void shouldMakeThePairToTheDatapathAgainWhenSomebodyDeletesIt() throws Exception {
-        WeaveBridge bridge = host.call(() -> WeaveBridge.claim("weave", PEER, 1376));
+        WeaveBridge bridge = host.call(() -> WeaveBridge.claim("weave", PEER, () -> 1376));
         String damage = host.call(() -> bridge.damage("vethwe-bridge")).orElseThrow();
         assertTrue(damage.startsWith("vethwe-bridge is gone: another process deleted it"), damage);
 
@@ -141,7 +141,7 @@ class WeaveBridgeTest {
         host.ip("link add vethwepl1 type veth peer name other");
         host.ip("link add handmade type veth peer name another");
         host.ip("link set other up");
-        WeaveBridge bridge = host.call(() -> WeaveBridge.claim("weave", PEER, 1376));
+        WeaveBridge bridge = host.call(() -> WeaveBridge.claim("weave", PEER, () -> 1376));
         restore(bridge);
         for (String port : List.of("vethwepl1", "handmade")) {
             host.ip("link set " + port + " master weave up");
@@ -197,7 +197,7 @@ class WeaveBridgeTest {
         HostException refusal =
                 assertThrows(
                         HostException.class,
-                        () -> host.call(() -> WeaveBridge.claim("weave", PEER, 1376)));
+                        () -> host.call(() -> WeaveBridge.claim("weave", PEER, () -> 1376)));
         assertEquals(
                 "\"weave\" is of kind veth, not a bridge: choose another name with --interface",
                 refusal.getMessage());

@@ -41,17 +41,11 @@ class FastMtuIT {
         Container right = lab.container(two);
         left.awaitReaches(right, Host.SOON);
         Traffic.tcpBothWays(left, right, TRANSFER_BYTES);
-        String said =
-                "fastdp is not established yet, and the path MTU is 1400 bytes, below the required"
-                        + " 1426: set --mtu=1316 on every host";
         for (Host host : java.util.List.of(one, two)) {
-            Await.until(
-                    () -> "the MTU that fits: " + host.get("/status/connections"),
-                    Host.SOON,
-                    () -> host.get("/status/connections").contains(said));
+            host.awaitConnection("established", "fastdp .*mtu=1350 limit=path", Host.SOON);
         }
         String check = one.weave("check").stdout();
-        assertEquals(2, check.split("weaved --mtu=1316 on every host", -1).length - 1, check);
+        assertTrue(check.contains("weaved --mtu=1316 on every host"), check);
         one.terminate();
         two.terminate();
         one.start("--mtu=" + ADVISED);

@@ -76,11 +76,7 @@ class JoinIT {
         lab.network(Lab.ETHERNET_MTU, issuer, joiner, open);
         issuer.start("--ipv6-prefix=fd00:1::/64");
         String token = invite(issuer);
-        for (String flag :
-                List.of(
-                        "--ipalloc-range=10.64.0.0/16",
-                        "--mtu=1300",
-                        "--ipv6-prefix=fd00:2::/64")) {
+        for (String flag : List.of("--ipalloc-range=10.64.0.0/16", "--ipv6-prefix=fd00:2::/64")) {
             joiner.start(flag);
             assertRefused(weave(joiner, "join", token), "the network has " + flag.split("=", 2)[0]);
             joiner.terminate();

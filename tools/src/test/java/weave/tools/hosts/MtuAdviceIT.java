@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
@@ -26,8 +27,12 @@ class MtuAdviceIT {
     private NetworkNamespace hub;
 
     private void connect(int underlayMtu, String... flags) {
+        connect(Host.WEAVED, underlayMtu, flags);
+    }
+
+    private void connect(String secondDaemon, int underlayMtu, String... flags) {
         one = lab.host("one");
-        two = lab.host("two");
+        two = lab.host("two").by(secondDaemon);
         hub = lab.network(underlayMtu, one, two);
         // A narrow tunnel that leads to no peer.
         one.namespace().ip("link add tunnel mtu 1280 up type veth peer name far");
@@ -85,7 +90,7 @@ class MtuAdviceIT {
     void shouldAdviseAWiderPathWhenALowerMtuWouldDisableIpv6() {
         connect(1280, IPV6);
 
-        String said = awaitComplaint(one, "[PathMtuTooSmall]");
+        String said = awaitComplaint(one, "is too small");
 
         assertFalse(said.contains("--mtu="), said);
         String mtu = advised(said, "raise the path MTU to (\\d+)");
@@ -98,21 +103,39 @@ class MtuAdviceIT {
     }
 
     @Test
-    void shouldClearEveryFindingWhenTheAdvisedMtuIsSetOnOneHostAfterTheOther() {
+    void shouldFindNoMismatchWhenTheAdvisedMtuIsSetOnOneHostAfterTheOther() {
         connect(1280);
+        String flag = advised(awaitComplaint(one, "is too small"), "(--mtu=\\d+)");
+
+        one.terminate();
+        one.start(flag);
+
+        two.awaitConnection("established", "fastdp .*mtu=1196 limit=peer", Host.SOON);
+        assertFalse(complaints(two).contains("[MtuMismatch]"), complaints(two));
+        two.terminate();
+        startSecond(flag);
+        awaitNoComplaint();
+    }
+
+    @Soak
+    @Tag("released")
+    @Tag("later")
+    @Test
+    void shouldClearEveryFindingWhenTheAdvisedMtuIsSetAndOneHostRunsTheRelease() {
+        connect(Host.releasedWeaved(), 1280);
         String said = awaitComplaint(one, "[PathMtuTooSmall]");
         assertTrue(said.contains("if no container needs IPv6"), said);
         String flag = advised(said, "(--mtu=\\d+)");
 
         one.terminate();
         one.start(flag);
-
-        for (Host host : List.of(one, two)) {
-            String mismatch = awaitComplaint(host, "[MtuMismatch]");
-            assertTrue(mismatch.contains("1376") && mismatch.contains("1196"), mismatch);
-        }
         two.terminate();
         startSecond(flag);
         awaitNoComplaint();
+
+        one.terminate();
+        one.start("--mtu=1200");
+        String mismatch = awaitComplaint(one, "[MtuMismatch]");
+        assertTrue(mismatch.contains("1200") && mismatch.contains("1196"), mismatch);
     }
 }

@@ -1,6 +1,5 @@
 package weave.tools.hosts;
 
-import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
@@ -42,37 +41,35 @@ class OversizedFramesIT {
         sender = withVlan(lab.container(one, Lab.ETHERNET_MTU));
         behindPath = withVlan(lab.container(two, Lab.ETHERNET_MTU));
         narrow = withVlan(lab.container(three));
-        for (Host host : List.of(two, three)) {
-            one.awaitConnection("established", host.peerName() + ".*mtu=" + PATH_MTU, Host.SOON);
-        }
+        one.awaitConnection("established", two.peerName() + ".*mtu=1438 limit=path", Host.SOON);
+        one.awaitConnection("established", three.peerName() + ".*mtu=1376 limit=peer", Host.SOON);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldFragmentOrReplyWhenThePathIsTooNarrow(boolean isTagged) {
         int mtu = PATH_MTU - (isTagged ? Ethernet.VLAN_TAG_LENGTH : 0);
-        assertMtu(mtu, mtu, behindPath, isTagged);
+        assertMtu(mtu, behindPath, isTagged);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldFragmentOrReplyWhenTheReceiverHasASmallerMtu(boolean isTagged) {
-        // A full-size tagged packet is delivered, but the reply leaves room for the tag.
-        int reported = Lab.CONTAINER_MTU - (isTagged ? Ethernet.VLAN_TAG_LENGTH : 0);
-        assertMtu(Lab.CONTAINER_MTU, reported, narrow, isTagged);
+        int mtu = Lab.CONTAINER_MTU - (isTagged ? Ethernet.VLAN_TAG_LENGTH : 0);
+        assertMtu(mtu, narrow, isTagged);
     }
 
     /** The order matters: once the sender has learned the MTU, it fragments by itself. */
-    private void assertMtu(int mtu, int reported, Container to, boolean isTagged) {
+    private void assertMtu(int mtu, Container to, boolean isTagged) {
         String ipv4 = isTagged ? inVlan(to.ip()) : to.ip();
         String ipv6 = isTagged ? inVlan(to.ipv6()) : to.ipv6();
 
         sender.awaitEcho(ipv4, "do", mtu - IPV4_ECHO_HEADERS);
         sender.awaitEcho(ipv4, "dont", mtu + 1 - IPV4_ECHO_HEADERS);
-        awaitLearned(ipv4, mtu + 1 - IPV4_ECHO_HEADERS, reported);
+        awaitLearned(ipv4, mtu + 1 - IPV4_ECHO_HEADERS, mtu);
 
         sender.awaitEcho(ipv6, "do", mtu - IPV6_ECHO_HEADERS);
-        awaitLearned(ipv6, mtu + 1 - IPV6_ECHO_HEADERS, reported);
+        awaitLearned(ipv6, mtu + 1 - IPV6_ECHO_HEADERS, mtu);
     }
 
     private void awaitLearned(String to, int size, int mtu) {

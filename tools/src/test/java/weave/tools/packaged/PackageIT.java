@@ -133,7 +133,7 @@ class PackageIT {
     void shouldRestrictOnlyANewInstallationAndSurviveADowngrade() {
         String active = "grep '^--' /etc/weave/weaved.conf || true";
         String restrictions =
-                "--http-read-only\n--refuse-container-peers\n--min-protocol-version=2\n"
+                "--mtu=auto\n--http-read-only\n--refuse-container-peers\n--min-protocol-version=2\n"
                         + "--address-annotations=range\n--strict-sources\n"
                         + "--dns-listen-address=bridges\n--configure-firewall\n";
         String nobody = "setpriv --reuid=65534 --regid=65534 ";
@@ -156,7 +156,10 @@ class PackageIT {
         for (String flag : List.of("--identity-file", "--password-file", "--lanes")) {
             assertTrue(warnings.contains("lacks " + flag + ", and does not start"), warnings);
         }
-        assertEquals("--min-protocol-version=2\n" + added, machine.run(active));
+        String mtu = machine.run("cat /sys/class/net/weave/mtu").strip();
+        assertEquals(
+                "--mtu=" + mtu + " #pinned by a downgrade#\n--min-protocol-version=2\n" + added,
+                machine.run(active));
         machine.run("sed -i '/^--identity-file/,$d' /etc/weave/weaved.conf");
         // The postinst of 0.1.0 (73db4075) restores these lines, so they must be flags that it has.
         assertEquals(

@@ -75,7 +75,7 @@ class AttacherTest {
                 new Attacher(
                         "weave",
                         SwitchPorts.ofBridge(),
-                        1376,
+                        () -> 1376,
                         new ContainerFinder(client),
                         AddressPool.none(),
                         attendance,

@@ -1,7 +1,9 @@
 package weave.kernel.odp;
 
+import static weave.linux.openvswitch.OpenvswitchConstants.OVS_ACTION_ATTR_CHECK_PKT_LEN;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_ACTION_ATTR_OUTPUT;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_ACTION_ATTR_SET;
+import static weave.linux.openvswitch.OpenvswitchConstants.OVS_CHECK_PKT_LEN_ATTR_PKT_LEN;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_KEY_ATTR_SKB_MARK;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_KEY_ATTR_TUNNEL;
 import static weave.linux.openvswitch.OpenvswitchConstants.OVS_TUNNEL_KEY_ATTR_DONT_FRAGMENT;
@@ -14,8 +16,10 @@ import static weave.linux.openvswitch.OpenvswitchConstants.OVS_TUNNEL_KEY_ATTR_T
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import weave.kernel.netlink.AttributeReader;
 import weave.kernel.netlink.RequestWriter;
+import weave.linux.openvswitch.OpenvswitchConstants;
 
 /**
  * Something to be done with a frame. A list of actions is done in its order; an empty one drops the
@@ -34,6 +38,38 @@ public sealed interface FlowAction {
         public void write(RequestWriter request) {
             request.putInt(OVS_ACTION_ATTR_OUTPUT, port);
         }
+    }
+
+    /**
+     * Sends the frame out of one of two vports. For a GSO frame its segments' length counts.
+     *
+     * @param lengthMax of the frames for {@code port}
+     */
+    record OutputByLength(int lengthMax, int port, int portForLonger) implements FlowAction {
+        @Override
+        public void write(RequestWriter request) {
+            request.putNested(
+                    OVS_ACTION_ATTR_CHECK_PKT_LEN,
+                    check ->
+                            check.putShort(OVS_CHECK_PKT_LEN_ATTR_PKT_LEN, lengthMax)
+                                    .putNested(
+                                            OpenvswitchConstants
+                                                    .OVS_CHECK_PKT_LEN_ATTR_ACTIONS_IF_GREATER,
+                                            new Output(portForLonger)::write)
+                                    .putNested(
+                                            OpenvswitchConstants
+                                                    .OVS_CHECK_PKT_LEN_ATTR_ACTIONS_IF_LESS_EQUAL,
+                                            new Output(port)::write));
+        }
+    }
+
+    /** The vports to which the action may send the frame. */
+    default IntStream ports() {
+        return switch (this) {
+            case Output output -> IntStream.of(output.port);
+            case OutputByLength output -> IntStream.of(output.port, output.portForLonger);
+            case SetTunnel _, SetMark _ -> IntStream.empty();
+        };
     }
 
     /**
@@ -86,21 +122,39 @@ public sealed interface FlowAction {
     static Optional<List<FlowAction>> read(AttributeReader attributes) {
         List<FlowAction> actions = new ArrayList<>();
         while (attributes.next()) {
-            switch (attributes.type()) {
-                case OVS_ACTION_ATTR_OUTPUT -> actions.add(new Output(attributes.asInt()));
-                case OVS_ACTION_ATTR_SET -> {
-                    Optional<FlowAction> set = readSet(attributes.nested());
-                    if (set.isEmpty()) {
-                        return Optional.empty();
-                    }
-                    actions.add(set.get());
-                }
-                default -> {
-                    return Optional.empty();
-                }
+            Optional<FlowAction> action =
+                    switch (attributes.type()) {
+                        case OVS_ACTION_ATTR_OUTPUT -> Optional.of(new Output(attributes.asInt()));
+                        case OVS_ACTION_ATTR_SET -> readSet(attributes.nested());
+                        case OVS_ACTION_ATTR_CHECK_PKT_LEN -> readCheck(attributes.nested());
+                        default -> Optional.empty();
+                    };
+            if (action.isEmpty()) {
+                return Optional.empty();
             }
+            actions.add(action.get());
         }
         return Optional.of(List.copyOf(actions));
+    }
+
+    private static Optional<FlowAction> readCheck(AttributeReader check) {
+        int length = 0;
+        List<FlowAction> longer = List.of();
+        List<FlowAction> others = List.of();
+        while (check.next()) {
+            switch (check.type()) {
+                case OVS_CHECK_PKT_LEN_ATTR_PKT_LEN -> length = check.asShort() & 0xFFFF;
+                case OpenvswitchConstants.OVS_CHECK_PKT_LEN_ATTR_ACTIONS_IF_GREATER ->
+                        longer = read(check.nested()).orElse(List.of());
+                default -> others = read(check.nested()).orElse(List.of());
+            }
+        }
+        return longer.size() == 1
+                        && others.size() == 1
+                        && longer.getFirst() instanceof Output forLonger
+                        && others.getFirst() instanceof Output output
+                ? Optional.of(new OutputByLength(length, output.port, forLonger.port))
+                : Optional.empty();
     }
 
     private static Optional<FlowAction> readSet(AttributeReader set) {

@@ -2,6 +2,7 @@ package weave.kernel.odp;
 
 import static weave.core.control.ForwardingSnapshot.NONE;
 import static weave.core.control.ForwardingSnapshot.NO_SHORT_ID;
+import static weave.core.fastdp.KernelDatapath.NO_LIMIT;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,7 @@ import weave.core.fastdp.VxlanLayout;
 import weave.core.frame.Ethernet;
 import weave.core.tuning.Dscp;
 import weave.kernel.odp.FlowAction.Output;
+import weave.kernel.odp.FlowAction.OutputByLength;
 import weave.kernel.odp.FlowAction.SetMark;
 import weave.kernel.odp.FlowAction.SetTunnel;
 import weave.kernel.odp.OdpNeighbours.Carry;
@@ -184,9 +186,15 @@ final class FlowCompiler {
                         && hop.carry() == Carry.YES
                         && hop.ip() != cameFrom;
         int port = isCarried ? ports.tunnel(hop.udpPort()) : OdpPorts.NONE;
-        if (port == OdpPorts.NONE) {
+        // A longer relayed frame needs an upcall, which only a missing flow causes.
+        if (port == OdpPorts.NONE || hop.limit() != NO_LIMIT && key.tunnel() != null) {
             return Treatment.flow(key, toUserSpace());
         }
+        FlowAction output =
+                hop.limit() == NO_LIMIT || ports.userSpace() == OdpPorts.NONE
+                        ? new Output(port)
+                        : new OutputByLength(
+                                hop.limit() + Ethernet.HEADER_LENGTH, port, ports.userSpace());
         int tunnelId = VxlanLayout.tunnelId(sourceId, destinationId);
         SetTunnel tunnel = new SetTunnel(tunnelId, hop.ip(), hop.localIp(), dscp.fixedBits());
         // A frame that came out of ESP still has its mark, and would not leave in clear.
@@ -194,8 +202,8 @@ final class FlowCompiler {
         return Treatment.flow(
                 key,
                 isMarked
-                        ? List.of(new SetMark(hop.mark()), tunnel, new Output(port))
-                        : List.of(tunnel, new Output(port)));
+                        ? List.of(new SetMark(hop.mark()), tunnel, output)
+                        : List.of(tunnel, output));
     }
 
     /** The short id by which others know this peer; none if it has none. */

@@ -14,7 +14,6 @@ import java.util.function.Predicate;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.Crowd;
 import weave.core.fastdp.VxlanLayout;
-import weave.kernel.odp.FlowAction.Output;
 import weave.kernel.odp.FlowAction.SetTunnel;
 import weave.linux.LinuxException;
 
@@ -201,7 +200,11 @@ final class FlowTable {
      * get frames for the old one.
      */
     void removePort(int port) {
-        removeIf(entry -> entry.key.inPort() == port || entry.actions.contains(new Output(port)));
+        removeIf(entry ->
+                entry.key.inPort() == port
+                        || entry.actions.stream()
+                                .flatMapToInt(FlowAction::ports)
+                                .anyMatch(one -> one == port));
     }
 
     /** Removes the flows for what an address sends from other peers. */
@@ -282,8 +285,8 @@ final class FlowTable {
             return false;
         }
         return flow.actions().stream()
-                .allMatch(action ->
-                        !(action instanceof Output output) || isPort(output.port(), ports));
+                .flatMapToInt(FlowAction::ports)
+                .allMatch(port -> isPort(port, ports));
     }
 
     private static boolean isPort(int number, OdpPorts ports) {

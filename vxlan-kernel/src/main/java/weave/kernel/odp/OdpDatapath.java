@@ -110,7 +110,7 @@ public final class OdpDatapath implements KernelDatapath {
         kernel = Openvswitch.open();
         misses = new NetlinkListener(NETLINK_GENERIC);
         changes = new NetlinkListener(NETLINK_GENERIC);
-        upcalls = new OdpUpcallPort(kernel.packets().id(), settings.mtu(), sightings, doorbell);
+        upcalls = new OdpUpcallPort(kernel.packets().id(), settings.mtuMax(), sightings, doorbell);
         hasPassword = settings.hasPassword();
         publishSenders();
         try {
@@ -220,6 +220,12 @@ public final class OdpDatapath implements KernelDatapath {
     @Override
     public synchronized void carry(long peer, boolean carries) {
         neighbours.carry(peer, carries);
+        review();
+    }
+
+    @Override
+    public synchronized void limit(long peer, int mtu) {
+        neighbours.limit(peer, mtu);
         review();
     }
 

@@ -33,6 +33,7 @@ final class OdpNeighbours {
         private int localIp;
         private int udpPort;
         private int mark;
+        private int limit;
         private Carry carry = Carry.UNTOLD;
         private boolean isLeaving;
         private boolean isBack;
@@ -54,6 +55,11 @@ final class OdpNeighbours {
         /** The mark of packets to the neighbour. */
         int mark() {
             return mark;
+        }
+
+        /** The longest packet for it; 0 for no limit. */
+        int limit() {
+            return limit;
         }
 
         Carry carry() {
@@ -114,6 +120,13 @@ final class OdpNeighbours {
         neighbour.udpPort = udpPort;
         neighbour.mark = mark;
         neighbour.isBack = true;
+    }
+
+    void limit(long peer, int mtu) {
+        Neighbour neighbour = neighbours.get(peer);
+        if (neighbour != null) {
+            neighbour.limit = mtu;
+        }
     }
 
     void carry(long peer, boolean carries) {

@@ -1,6 +1,7 @@
 package weave.kernel.odp;
 
 import java.util.Optional;
+import weave.core.fastdp.FastMtu;
 import weave.core.tuning.Dscp;
 
 /**
@@ -20,4 +21,9 @@ public record OdpSettings(
         Optional<String> bridgeLink,
         int mtu,
         Dscp dscp,
-        boolean hasPassword) {}
+        boolean hasPassword) {
+    /** The largest MTU that the datapath may get later, because an automatic one can rise. */
+    int mtuMax() {
+        return Math.max(mtu, FastMtu.JUMBO_MAX);
+    }
+}

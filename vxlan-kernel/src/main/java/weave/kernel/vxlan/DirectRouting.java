@@ -135,7 +135,8 @@ public final class DirectRouting {
             long now = System.nanoTime();
             update(now);
             sessions.forEach((peer, session) -> {
-                session.probe(mtu, this::send, now);
+                int limit = peers.entryOf(peer).map(entry -> entry.limit).orElse(0);
+                session.probe(limit == 0 ? mtu : limit, this::send, now);
                 if (session.isExpired(now)) {
                     bindings.remove(peer);
                     sessions.remove(peer);

@@ -93,4 +93,13 @@ final class MacRoom {
         String who = busiest;
         return who.isEmpty() ? List.of() : List.of(text(who));
     }
+
+    /**
+     * For a neighbour to which user space sends some frames. After a restart only the kernel knows
+     * its MACs, and user space would flood. Their next frames now cause upcalls, from which both
+     * learn.
+     */
+    void relearnBehind(long peer) {
+        macs.removeRemote(shortId -> peers.snapshot().nextHop(peers.principalOf(shortId)) == peer);
+    }
 }

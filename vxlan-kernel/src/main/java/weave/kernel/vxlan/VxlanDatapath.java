@@ -376,10 +376,15 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     @Override
     public void carryPastIpStack(long peer) {
         peers.setCarries(peer, DatapathMaps.CARRYING_DIRECTLY);
-        // After a restart only the kernel knows these MACs, and user space would flood frames for
-        // them. Their next frames now cause upcalls, from which both learn.
-        macs.removeRemote(shortId -> peers.snapshot().nextHop(peers.principalOf(shortId)) == peer);
+        room.relearnBehind(peer);
         neighbourPaths.update();
+    }
+
+    @Override
+    public void limit(long peer, int mtu) {
+        if (peers.limit(peer, mtu)) {
+            room.relearnBehind(peer);
+        }
     }
 
     @Override

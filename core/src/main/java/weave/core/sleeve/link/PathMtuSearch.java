@@ -25,6 +25,9 @@ final class PathMtuSearch {
     /** Every path is assumed to carry this much, in bytes. */
     static final int GOOD_ASSUMED = 552;
 
+    /** Nearly every path carries the default MTU, so it is used until a probe says otherwise. */
+    private static final int PROVISIONAL = 1376;
+
     private static final int TESTS_MAX = 8;
 
     /**
@@ -46,6 +49,7 @@ final class PathMtuSearch {
     private int lowestBad;
     private int testsSent;
     private boolean changed;
+    private boolean passesDiscovery;
     private int innerMtu = SleeveLayout.MTU_INITIAL;
     private int maxPayload = SleeveLayout.PAYLOAD_MAX;
 
@@ -75,6 +79,7 @@ final class PathMtuSearch {
 
     /** Takes the news that the neighbour has received a probe. */
     void acknowledged(int mtu, long nowNanos) {
+        passesDiscovery |= probeLength(mtu) == SpecialFrame.DISCOVERY_LENGTH;
         if (candidate == 0 || mtu != candidate) {
             return;
         }
@@ -154,6 +159,16 @@ final class PathMtuSearch {
 
     int innerMtu() {
         return innerMtu;
+    }
+
+    /** The inner MTU that is safe to use: less than {@link #innerMtu} while that is unconfirmed. */
+    int provenMtu() {
+        int guess = Math.min(innerMtu, PROVISIONAL);
+        if (candidate != 0) {
+            int good = Math.min(innerMtu, highestGood);
+            return lowestBad > guess ? Math.max(good, guess) : good;
+        }
+        return innerMtu == SleeveLayout.MTU_INITIAL && !passesDiscovery ? guess : innerMtu;
     }
 
     int maxPayload() {

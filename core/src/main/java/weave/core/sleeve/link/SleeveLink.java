@@ -274,6 +274,11 @@ public final class SleeveLink {
         return search.innerMtu();
     }
 
+    /** The same, but a safe lower value while probes have not confirmed it. */
+    public int provenMtu() {
+        return search.provenMtu();
+    }
+
     /** The largest UDP payload that the path carries, in bytes. */
     public int maxPayload() {
         return search.maxPayload();

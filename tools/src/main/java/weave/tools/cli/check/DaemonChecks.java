@@ -99,7 +99,10 @@ final class DaemonChecks {
                         ? report.isEncrypted()
                         : live.stream().anyMatch(one -> one.attrs().containsKey("encrypted"));
         return new MtuChecks(
-                neighbours, isEncrypted, report.ipam().map(IpamReport::ipv6).isPresent());
+                neighbours,
+                isEncrypted,
+                report.ipam().map(IpamReport::ipv6).isPresent(),
+                report.isMtuAutomatic());
     }
 
     private static Optional<CheckLine> directRoutingHint(List<Report.Connection> connections) {

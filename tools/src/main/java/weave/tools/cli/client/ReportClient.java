@@ -94,6 +94,11 @@ public final class ReportClient {
                 .orElse(List.of());
     }
 
+    /** False for a daemon of an earlier release, whose report lacks the section. */
+    public boolean isMtuAutomatic() throws IOException {
+        return value("{{json .MTU.Automatic}}").filter(Json::isTrue).isPresent();
+    }
+
     /** How address management is; empty if it is switched off. */
     public Optional<IpamReport> ipam() throws IOException {
         return value("{{json .IPAM}}").map(ReportClient::ipam);

@@ -62,12 +62,18 @@ public final class Arguments {
         return name;
     }
 
+    /** The default for {@code auto}. */
     public int mtu(String given) {
         Source source = source("--mtu", given, "WEAVE_MTU");
-        if (source == null || source.value().equals("0")) {
+        if (source == null || source.value().equals("0") || isMtuAutomatic(given)) {
             return FastMtu.DEFAULT;
         }
         return number(source, FastMtu.MIN, FastMtu.MAX);
+    }
+
+    public boolean isMtuAutomatic(String given) {
+        Source source = source("--mtu", given, "WEAVE_MTU");
+        return source != null && source.value().equalsIgnoreCase("auto");
     }
 
     public InetAddress host(String given) {

@@ -19,7 +19,7 @@ import weave.tools.support.http.HttpAddress;
  * The validated settings that features share. A feature's own come from its {@link FlagGroup}.
  *
  * @param bridge the name of the bridge
- * @param mtu of the bridge, the TAP and the containers, in bytes
+ * @param mtu of the bridge, the TAP and the containers, in bytes, unless it is automatic
  * @param host the address to listen on; {@code null} for all
  * @param port of TCP and UDP
  * @param name this peer's name; {@code null} to find one
@@ -46,6 +46,7 @@ import weave.tools.support.http.HttpAddress;
 public record NodeConfig(
         String bridge,
         int mtu,
+        boolean isMtuAutomatic,
         InetAddress host,
         int port,
         PeerName name,

@@ -43,8 +43,8 @@ public final class Reasons {
     public static final String FAST_DATAPATH_BLOCKED = "FastDatapathBlocked";
 
     /**
-     * Warn: fastdp packets do not fit, so traffic uses sleeve. Lower {@code --mtu} on every host
-     * or, if that would disable IPv6, raise the path MTU.
+     * Warn: fastdp packets to an older peer do not fit, so traffic uses sleeve. Lower {@code --mtu}
+     * on every host or, if that would disable IPv6, raise the path MTU.
      */
     public static final String PATH_MTU_TOO_SMALL = "PathMtuTooSmall";
 
@@ -52,8 +52,8 @@ public final class Reasons {
     public static final String CONNECTION_LOSSY = "ConnectionLossy";
 
     /**
-     * Warn: full-size packets are lost. Set the same {@code --mtu} on every host, and reattach the
-     * containers.
+     * Warn: an older peer has another MTU, and may lose full-size packets. Set the same {@code
+     * --mtu} on both hosts, or upgrade that peer.
      */
     public static final String MTU_MISMATCH = "MtuMismatch";
 

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import weave.core.conductor.MtuLimit;
 import weave.core.conductor.SleeveOverlay;
 import weave.core.fastdp.DirectStatus;
 import weave.gossip.mesh.MeshStatus;
@@ -118,7 +119,8 @@ public final class ReportBuilder {
     private static Report.Connection connection(MeshStatus.Connection connection, String question) {
         Map<String, Object> attributes = new LinkedHashMap<>(connection.attributes());
         if (connection.overlay() != null) {
-            for (String key : List.of(DirectStatus.NAME, SleeveOverlay.LANES_DETAIL)) {
+            for (String key :
+                    List.of(DirectStatus.NAME, SleeveOverlay.LANES_DETAIL, MtuLimit.DETAIL)) {
                 attributes.computeIfAbsent(key, connection.overlay().details()::get);
             }
         }

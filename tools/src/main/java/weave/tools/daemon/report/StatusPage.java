@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import weave.core.conductor.MtuLimit;
 import weave.core.conductor.SleeveOverlay;
 import weave.core.fastdp.DirectStatus;
 
@@ -224,6 +225,11 @@ public final class StatusPage {
             if (attributes != null && attributes.containsKey(name)) {
                 text.append(name).append('=').append(attributes.get(name));
             }
+        }
+        if (attributes != null
+                && attributes.get(MtuLimit.DETAIL) instanceof String limit
+                && !limit.equals(MtuLimit.HOST.toString())) {
+            text.append(" " + MtuLimit.DETAIL + "=" + limit);
         }
         for (String name : List.of("path", SleeveOverlay.LANES_DETAIL)) {
             if (attributes != null && attributes.containsKey(name)) {

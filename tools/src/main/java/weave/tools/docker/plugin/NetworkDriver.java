@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import weave.core.peer.PeerName;
@@ -49,7 +50,7 @@ final class NetworkDriver {
     private static final long OTHER_END = 1L << 42;
 
     private final HostEnds host;
-    private final int mtu;
+    private final IntSupplier mtu;
     private final NetworkOptions options;
     private final Optional<IpamDriver> ipam;
     private final RecentRequests requests;
@@ -67,7 +68,7 @@ final class NetworkDriver {
      */
     NetworkDriver(
             HostEnds host,
-            int mtu,
+            IntSupplier mtu,
             NetworkOptions options,
             Optional<IpamDriver> ipam,
             RecentRequests requests,
@@ -128,7 +129,7 @@ final class NetworkDriver {
             DockerNetwork.cidr(pool.path("Pool").asText())
                     .ifPresent(subnet -> ipam.ifPresent(driver -> driver.networkCreated(subnet)));
         }
-        Optional<String> obstacle = AddressTwins.obstacle(mtu);
+        Optional<String> obstacle = AddressTwins.obstacle(mtu.getAsInt());
         if (!request.path("IPv6Data").isEmpty() && obstacle.isPresent()) {
             throw new PluginException(obstacle.get() + ": omit --ipv6");
         }
@@ -169,7 +170,7 @@ final class NetworkDriver {
         VethEnd port = new VethEnd(endpoint.port()).withMac(member.mac() ^ OTHER_END);
         requests.add(endpoint.port());
         try {
-            host.plugIn(new Cable(port, member, mtu, true));
+            host.plugIn(new Cable(port, member, mtu.getAsInt(), true));
         } catch (LinuxException refused) {
             throw new PluginException(
                     "could not create veth pair "

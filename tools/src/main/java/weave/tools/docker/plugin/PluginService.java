@@ -99,7 +99,7 @@ public final class PluginService implements Service {
                                         target.host(),
                                         host,
                                         requests),
-                                meshDriver(target.mtu())));
+                                meshDriver(target.mtu().getAsInt())));
     }
 
     private Optional<PluginReconciler.MeshDriver> meshDriver(int mtu) {

@@ -98,7 +98,7 @@ public final class ClusterSafeguards {
         CompletableFuture<Void> outdated = new CompletableFuture<>();
         if (!known.isRecorded()) {
             LOG.log(Level.WARNING, provisional().message());
-            List<String> all = Safeguards.flags(Safeguards.ALL);
+            List<String> all = Safeguards.provisional(known.safeguards());
             var _ =
                     recorded.thenAccept(actual -> {
                         if (!Safeguards.flags(actual.safeguards()).equals(all)) {

@@ -10,6 +10,9 @@ import java.util.List;
 public final class Safeguards {
     private record Safeguard(String name, String flag) {}
 
+    /** The one flag that protects nothing, so it is never applied as a precaution. */
+    public static final String AUTOMATIC_MTU = "--mtu=auto";
+
     private static final List<Safeguard> KNOWN =
             List.of(
                     new Safeguard("http-read-only", "--http-read-only=true"),
@@ -17,7 +20,8 @@ public final class Safeguards {
                     new Safeguard("min-protocol-version", "--min-protocol-version=2"),
                     new Safeguard("address-annotations", "--address-annotations=range"),
                     new Safeguard("strict-sources", "--strict-sources=true"),
-                    new Safeguard("select-pods-only", "--select-pods-only=true"));
+                    new Safeguard("select-pods-only", "--select-pods-only=true"),
+                    new Safeguard("automatic-mtu", AUTOMATIC_MTU));
 
     /** The record of an installation that begins with this release. */
     public static final String ALL = String.join(",", KNOWN.stream().map(Safeguard::name).toList());
@@ -30,6 +34,13 @@ public final class Safeguards {
         return KNOWN.stream()
                 .filter(safeguard -> names.contains(safeguard.name()))
                 .map(Safeguard::flag)
+                .toList();
+    }
+
+    /** The flags of a node that cannot read the record, and would propose this one. */
+    static List<String> provisional(String proposal) {
+        return flags(ALL).stream()
+                .filter(flag -> !flag.equals(AUTOMATIC_MTU) || flags(proposal).contains(flag))
                 .toList();
     }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import weave.core.peer.PeerName;
 import weave.gossip.ipam.Cidr;
@@ -41,6 +42,7 @@ public final class JoinService implements Service {
     public static final int ADDRESS_CONFLICT = 423;
 
     private final NodeConfig config;
+    private final IntSupplier mtu;
     private final MeshRouter mesh;
     private final Optional<Ipam> ipam;
     private final Optional<Cidr> ipv6Prefix;
@@ -51,11 +53,13 @@ public final class JoinService implements Service {
      */
     public JoinService(
             NodeConfig config,
+            IntSupplier mtu,
             MeshRouter mesh,
             Optional<Ipam> ipam,
             Optional<Cidr> ipv6Prefix,
             PeersService peers) {
         this.config = config;
+        this.mtu = mtu;
         this.mesh = mesh;
         this.ipam = ipam;
         this.ipv6Prefix = ipv6Prefix;
@@ -78,7 +82,10 @@ public final class JoinService implements Service {
 
     private NetworkFacts facts(Optional<byte[]> ring) {
         return new NetworkFacts(
-                Optional.of(Integer.toString(config.mtu())), ipv6Prefix.map(Cidr::toString), ring);
+                Optional.of(Integer.toString(mtu.getAsInt())),
+                true,
+                ipv6Prefix.map(Cidr::toString),
+                ring);
     }
 
     private CompletionStage<Response> progress(Request request) {
@@ -136,7 +143,8 @@ public final class JoinService implements Service {
         NetworkFacts theirs = factsIn(request);
         String issuer = request.one("issuer", "a peer name");
         EnrolmentChecks.requireNoneCutOff(mesh, config, name -> name.toString().equals(issuer));
-        Optional<String> mismatch = theirs.mismatch(facts(Optional.empty()));
+        Optional<String> mismatch =
+                theirs.mismatch(facts(Optional.empty()), config.isMtuAutomatic());
         if (mismatch.isPresent()) {
             throw EnrolmentChecks.conflict(mismatch.get());
         }

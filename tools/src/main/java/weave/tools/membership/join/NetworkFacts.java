@@ -10,10 +10,16 @@ import weave.tools.support.TerminalText;
  * The settings that all hosts of a network must share, as a token's issuer sends them. One that a
  * host lacks is not compared.
  *
+ * @param hasPathLimits whether the host works with neighbours that have another MTU
  * @param ring from {@code Ipam.describeRing}
  */
-record NetworkFacts(Optional<String> mtu, Optional<String> ipv6Prefix, Optional<byte[]> ring) {
+record NetworkFacts(
+        Optional<String> mtu,
+        boolean hasPathLimits,
+        Optional<String> ipv6Prefix,
+        Optional<byte[]> ring) {
     private static final String MTU = "mtu";
+    private static final String PATH_LIMITS = "path-limits";
     private static final String IPV6_PREFIX = "ipv6-prefix";
     private static final String RING = "ring";
 
@@ -21,6 +27,7 @@ record NetworkFacts(Optional<String> mtu, Optional<String> ipv6Prefix, Optional<
     static NetworkFacts of(Map<String, String> facts) {
         return new NetworkFacts(
                 Optional.ofNullable(facts.get(MTU)),
+                facts.containsKey(PATH_LIMITS),
                 Optional.ofNullable(facts.get(IPV6_PREFIX)),
                 Optional.ofNullable(facts.get(RING)).map(NetworkFacts::decode));
     }
@@ -28,14 +35,22 @@ record NetworkFacts(Optional<String> mtu, Optional<String> ipv6Prefix, Optional<
     Map<String, String> toMap() {
         Map<String, String> facts = new LinkedHashMap<>();
         mtu.ifPresent(value -> facts.put(MTU, value));
+        if (hasPathLimits) {
+            facts.put(PATH_LIMITS, "true");
+        }
         ipv6Prefix.ifPresent(value -> facts.put(IPV6_PREFIX, value));
         ring.ifPresent(value -> facts.put(RING, Base64.getUrlEncoder().encodeToString(value)));
         return facts;
     }
 
-    /** The first flag that differs on this host, with the remedy. The rings are not compared. */
-    Optional<String> mismatch(NetworkFacts own) {
+    /**
+     * The first flag that differs on this host, with the remedy. The rings are not compared.
+     *
+     * @param isMtuAutomatic whether this host adopts an older network's MTU
+     */
+    Optional<String> mismatch(NetworkFacts own, boolean isMtuAutomatic) {
         return mismatch(MTU, mtu, own.mtu)
+                .filter(_ -> !hasPathLimits && !isMtuAutomatic)
                 .or(() -> mismatch(IPV6_PREFIX, ipv6Prefix, own.ipv6Prefix));
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,19 +12,30 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import weave.testkit.Seed;
 import weave.tools.cli.check.CheckLine.Level;
-import weave.tools.cli.check.MtuChecks.Uplink;
+import weave.tools.mtu.UplinkMtu;
 
 class MtuChecksTest {
     private static final Pattern LOWER = Pattern.compile("--mtu=(\\d+)");
     private static final Pattern RAISE = Pattern.compile("raise the path MTU to (\\d+)");
 
     private static CheckLine line(MtuChecks checks, int uplink, int containers) {
-        return checks.lines(List.of(new Uplink("up0", uplink, false)), containers).getFirst();
+        return checks.lines(List.of(new UplinkMtu("up0", uplink, false)), containers).getFirst();
+    }
+
+    @Test
+    void shouldSayWhatAutoWouldGainWhenTheMtuIsFixedAndLower() {
+        UplinkMtu jumbo = new UplinkMtu("up0", 9000, false);
+
+        assertTrue(
+                MtuChecks.UNKNOWN.gain(jumbo, 1376).orElseThrow().text().contains("1376 to 8898"));
+        assertEquals(Optional.empty(), MtuChecks.UNKNOWN.gain(jumbo, 8916));
+        assertEquals(
+                Optional.empty(), new MtuChecks(List.of(), true, false, true).gain(jumbo, 1376));
     }
 
     @Test
     void shouldLeaveRoomForEspWhenThatKeepsIpv6() {
-        MtuChecks plain = new MtuChecks(List.of(), false, true);
+        MtuChecks plain = new MtuChecks(List.of(), false, true, false);
 
         assertEquals("ok    MTU           up0 1500", line(MtuChecks.UNKNOWN, 1500, 1376).line());
         assertEquals(Level.WARN, line(MtuChecks.UNKNOWN, 1450, 1376).level());
@@ -36,11 +48,12 @@ class MtuChecksTest {
     void shouldClearTheWarningAndKeepIpv6WhenAnyAdviceIsFollowed() {
         Random random = new Random(Seed.next(MtuChecksTest.class));
         for (int round = 0; round < 2000; round++) {
-            MtuChecks checks = new MtuChecks(List.of(), random.nextBoolean(), random.nextBoolean());
-            List<Uplink> uplinks =
+            MtuChecks checks =
+                    new MtuChecks(List.of(), random.nextBoolean(), random.nextBoolean(), false);
+            List<UplinkMtu> uplinks =
                     IntStream.rangeClosed(0, random.nextInt(3))
                             .mapToObj(i ->
-                                    new Uplink(
+                                    new UplinkMtu(
                                             "up" + i,
                                             random.nextInt(1280, 1500),
                                             random.nextBoolean()))
@@ -56,7 +69,7 @@ class MtuChecksTest {
     }
 
     private static void follow(
-            MtuChecks checks, List<Uplink> uplinks, int mtu, int index, String advice) {
+            MtuChecks checks, List<UplinkMtu> uplinks, int mtu, int index, String advice) {
         String what = checks + " " + uplinks + " " + mtu + ": " + advice;
         Matcher lower = LOWER.matcher(advice);
         Matcher raise = RAISE.matcher(advice);
@@ -71,8 +84,9 @@ class MtuChecksTest {
                     .forEach(line -> assertEquals(Level.OK, line.level(), what));
         }
         if (canRaise) {
-            Uplink wider =
-                    new Uplink("up", Integer.parseInt(raise.group(1)), uplinks.get(index).isIpv6());
+            UplinkMtu wider =
+                    new UplinkMtu(
+                            "up", Integer.parseInt(raise.group(1)), uplinks.get(index).isIpv6());
             assertEquals(Level.OK, checks.lines(List.of(wider), mtu).getFirst().level(), what);
         }
     }

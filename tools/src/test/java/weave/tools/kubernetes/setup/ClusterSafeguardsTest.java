@@ -2,6 +2,7 @@ package weave.tools.kubernetes.setup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,6 +79,15 @@ class ClusterSafeguardsTest {
     }
 
     @Test
+    void shouldKeepTheMtuWhenTheInstallationBeganWithAnEarlierRelease() throws Exception {
+        record("http-read-only,refuse-container-peers");
+
+        assertTrue(ALL.contains("--mtu=auto"));
+        assertFalse(start("added", false).contains("--mtu=auto"));
+        assertFalse(Safeguards.provisional("").contains("--mtu=auto"));
+    }
+
+    @Test
     void shouldApplyNoneWhenAnEarlierReleaseCreatedTheConfigMap() throws Exception {
         cluster.put(CONFIG_MAP, "{}");
         assertEquals(List.of(), start("one", true));
@@ -149,7 +159,7 @@ class ClusterSafeguardsTest {
         isDown = true;
         ClusterSafeguards node = node("one", true);
         ClusterSafeguards.Choice choice = node.choose(TestScheduler.SHARED);
-        assertEquals(ALL, choice.flags());
+        assertEquals(ALL.stream().filter(flag -> !flag.contains("mtu")).toList(), choice.flags());
         assertEquals("SafeguardsProvisional", node.findings().getFirst().reason());
         assertFalse(choice.outdated().isDone());
 

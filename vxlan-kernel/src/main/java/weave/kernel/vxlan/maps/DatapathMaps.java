@@ -25,7 +25,7 @@ import weave.linux.bpf.BpfMapDescription;
  *   peers       [short id]    | flags, 0 if unknown (4) | index of the next hop, or 0 (4) |
  *   neighbours  [0]           | 0 (8) | port of the stand-in (4) | 0 (28) |
  *               [index]       | IPv4 (4) | mark (4) | vxlan device (4) | carries (4) |
- *                             | link or 0 (4) | own IPv4 (4) | next hop's (4) | UDP port (4) |
+ *                             | link or 0 (4) | own IPv4 (4) | next hop's (4) | port, limit (4) |
  *                             | frame length max (4) | sum of the constant IPv4 header (4) |
  *   traffic     [short id]    | sent: frames (8) | bytes (8) | received: frames (8) | bytes (8) |
  *   ipv6        [index]       | neighbour's IPv6 address (16) | own (16) | in network order
@@ -161,6 +161,13 @@ public final class DatapathMaps implements AutoCloseable {
     public static final int NEIGHBOUR_SOURCE = 20;
     public static final int NEIGHBOUR_NEXT_HOP = 24;
     public static final int NEIGHBOUR_PORT = 28;
+
+    /**
+     * The upper half of that word is the longest packet for this neighbour, or 0 for no limit. The
+     * programs of earlier releases ignore it.
+     */
+    public static final int NEIGHBOUR_LIMIT_SHIFT = Short.SIZE;
+
     public static final int NEIGHBOUR_LENGTH_MAX = 32;
     public static final int NEIGHBOUR_SUM = 36;
     public static final int NEIGHBOUR_LENGTH = 40;

@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import java.lang.foreign.MemorySegment;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import weave.core.fastdp.KernelDatapath;
 import weave.core.udp.UdpAddress;
 
 /** A neighbour that is connected, or was until lately, as {@link PeerEntries} keeps it. */
@@ -17,6 +18,9 @@ public final class NeighbourEntry {
     public DirectWay way = DirectWay.NONE;
     public int carries;
     public boolean forgotten;
+
+    /** The longest packet for it, or {@link KernelDatapath#NO_LIMIT}. */
+    public int limit;
 
     /** Whether it was forgotten so lately that no other route to it is trusted. */
     boolean awaited;
@@ -57,7 +61,8 @@ public final class NeighbourEntry {
                 DatapathMaps.NEIGHBOUR_SOURCE,
                 isDirect ? used.source() : number(localIp));
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_NEXT_HOP, used.nextHop());
-        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_PORT, used.udpPort());
+        int portAndLimit = used.udpPort() | limit << DatapathMaps.NEIGHBOUR_LIMIT_SHIFT;
+        value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_PORT, portAndLimit);
         value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_LENGTH_MAX, used.lengthMax());
         if (ip instanceof Inet4Address) {
             value.set(JAVA_INT, DatapathMaps.NEIGHBOUR_SUM, used.sum(number(ip)));

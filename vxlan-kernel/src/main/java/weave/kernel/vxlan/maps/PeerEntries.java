@@ -126,6 +126,18 @@ public final class PeerEntries implements AutoCloseable {
         }
     }
 
+    /** Sets {@link NeighbourEntry#limit}; returns whether the neighbour has got its first. */
+    public boolean limit(long peer, int mtu) {
+        NeighbourEntry neighbour = neighbours.get(peer);
+        if (neighbour == null || neighbour.limit == mtu) {
+            return false;
+        }
+        boolean isFirst = neighbour.limit == 0;
+        neighbour.limit = mtu;
+        write(neighbour);
+        return isFirst;
+    }
+
     /** Whether frames to and from a neighbour avoid the bypass. */
     public boolean isPlain(long peer) {
         return neighbours.containsKey(peer) && programmed.isPlain(neighbours.get(peer).index);

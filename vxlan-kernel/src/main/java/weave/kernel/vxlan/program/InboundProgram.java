@@ -211,6 +211,7 @@ final class InboundProgram {
                 .jumpIf(R1, NOT_EQUAL, DatapathMaps.CARRYING, "upcall")
                 .load(R1, savedRemoteIp);
         TunnelAddresses.jumpIfFrom(out, R9, "upcall");
+        PathLimitCode.enforce(out, "upcall");
         out.count(R8, DatapathMaps.RECEIVED_FRAMES, "relayed from");
         out.count(R7, DatapathMaps.SENT_FRAMES, "relayed");
         asm.load(R8, savedTunnelId);

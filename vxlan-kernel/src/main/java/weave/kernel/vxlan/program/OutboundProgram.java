@@ -30,7 +30,7 @@ import weave.linux.bpf.SkBuff;
  *
  * <pre>
  *   macs[source] is here, macs[destination] at a peer
- *   peers[that].next hop, neighbours[that] carries
+ *   peers[that].next hop, neighbours[that] carries, the frame is within its limit
  *   -> out of the link that leads there, if the neighbour's entry names it (DirectSending); else
  *      tunnel key: ids of self and peer, address of the neighbour; out of its vxlan device
  * </pre>
@@ -56,7 +56,15 @@ final class OutboundProgram {
         asm.load32(R1, R0, DatapathMaps.MAC_KIND).jumpIf(R1, EQUAL, DatapathMaps.REMOTE, "flood");
         requireRemoteDestination(out);
         jumpIfCarried(loadNextHop(out).asm, maps, "carried").jump("pass");
-        count(out.label("carried")).asm.jump("addressed").label("unknown source");
+        PathLimitCode.enforce(out.label("carried"), "too big");
+        count(out).asm.jump("addressed");
+        // User space fragments and answers, but not for a peer to which it has no route.
+        out.label("too big").element(maps.peers(), R8, "drop");
+        asm.load32(R1, R0, DatapathMaps.PEER_KNOWN)
+                .and(R1, DatapathMaps.KERNEL_ONLY)
+                .jumpIf(R1, EQUAL, 0, "done");
+        TooBigCode.assemble(out, "drop");
+        asm.label("unknown source");
         // The bridge forwards no frame without a source address, so containers cannot send probes.
         ProbeCode.recognise(out, 0, "flood");
         ProbeCode.loadTarget(out, R8);
@@ -98,7 +106,8 @@ final class OutboundProgram {
         jumpIfCarried(loadNextHop(out.label("remote")).asm, maps, "carried");
         TapPrograms.callTap(asm, tap, R6);
         daemon.whileAlive(asm, R6, LifeSign.TO_SLEEVE);
-        Snippets.clearSavedTag(asm.label("carried"), R6);
+        PathLimitCode.enforce(out.label("carried"), "pass");
+        Snippets.clearSavedTag(asm, R6);
         send(count(out), keyLength);
         TapPrograms.callTap(asm, tap, R6);
         TapPrograms.callTap(asm.jump("bridge").label("moved"), tap, R6);
@@ -118,7 +127,9 @@ final class OutboundProgram {
         findSourceAtExit(out, "source checked");
         MacMoves.deleteIfElsewhere(out);
         requireRemoteDestination(out.label("source checked"));
-        send(count(loadNextHop(out)), keyLength).jump("done");
+        PathLimitCode.enforce(loadNextHop(out), "too big");
+        send(count(out), keyLength).jump("done");
+        TooBigCode.assemble(out.label("too big"), "drop");
         flood(out, FloodEntry.ALL, keyLength);
         return end(asm.label("done"), TC_ACT_SHOT);
     }

@@ -1,0 +1,183 @@
+package weave.tools.hosts;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import weave.testkit.NetworkNamespace;
+
+/**
+ * Gives three hosts with {@code --mtu=auto} random uplink and path MTUs, with ICMP filtered or not,
+ * and changes them under open TCP connections. After each change it compares the hosts' MTUs and
+ * the paths' limits with its own arithmetic, and sends TCP and one-shot datagrams both ways.
+ */
+final class MtuChecker {
+    private static final int[] USUAL = {1280, 1400, 1460, 1500, 1500, 8500, 9000, 9000};
+    private static final int MIN = 1280;
+    private static final int ENCRYPTED_SLEEVE = 102;
+    private static final int VXLAN = 50;
+    private static final int ESP = 34;
+
+    private final Lab lab;
+    private final Random random;
+    private final RoutedUnderlay underlay;
+    private final List<Site> sites = new ArrayList<>();
+    private final List<String> flags;
+
+    private static final class Site {
+        Host host;
+        Container box;
+        int uplink;
+        int path = RoutedUnderlay.JUMBO;
+        boolean isReleased;
+
+        int narrowest() {
+            return Math.min(uplink, path);
+        }
+    }
+
+    private MtuChecker(Lab lab, long seed, List<String> flags) {
+        this.lab = lab;
+        this.flags = flags;
+        random = new Random(seed);
+        underlay = new RoutedUnderlay(lab);
+    }
+
+    /**
+     * @param withReleased whether a fourth host runs the release, with its default MTU
+     */
+    static void check(Lab lab, long seed, int rounds, boolean withReleased, String... flags)
+            throws Exception {
+        MtuChecker checker = new MtuChecker(lab, seed, List.of(flags));
+        for (int i = 0; i < (withReleased ? 4 : 3); i++) {
+            checker.addHost(i == 3);
+        }
+        checker.awaitLimits();
+        List<SteadyStream> streams = new ArrayList<>();
+        try {
+            for (Site from : checker.sites) {
+                Container to = checker.next(from).box;
+                from.box.awaitReaches(to, Host.SOON);
+                streams.add(MtuTraffic.stream(from.box.namespace(), to.namespace(), to.ip()));
+                streams.add(MtuTraffic.stream(from.box.namespace(), to.namespace(), to.ipv6()));
+            }
+            for (int round = 0; round < rounds; round++) {
+                checker.change();
+                checker.awaitLimits();
+                streams.forEach(MtuTraffic::awaitProgress);
+                checker.sendNewTraffic();
+            }
+        } finally {
+            for (SteadyStream stream : streams) {
+                stream.close();
+            }
+        }
+    }
+
+    /** All begin wide, so that the first connections have an MSS that later paths refuse. */
+    private void addHost(boolean isReleased) {
+        Site site = new Site();
+        site.isReleased = isReleased;
+        site.uplink = RoutedUnderlay.JUMBO;
+        site.host = underlay.add(lab.host("host" + sites.size()), site.uplink);
+        List<String> all = new ArrayList<>(flags);
+        if (isReleased) {
+            site.host.by(Host.releasedWeaved());
+        } else {
+            all.add("--mtu=auto");
+        }
+        all.add("--no-discovery");
+        sites.forEach(earlier -> all.add(earlier.host.address()));
+        site.host.start(all.toArray(String[]::new));
+        sites.add(site);
+        site.box = lab.container(site.host, mtuOf(site));
+    }
+
+    private void change() {
+        boolean isFiltered = random.nextBoolean();
+        underlay.filterIcmp(isFiltered);
+        StringBuilder text = new StringBuilder("ICMP filtered: " + isFiltered);
+        for (Site site : sites) {
+            site.uplink = anyMtu(site);
+            site.path = random.nextBoolean() ? RoutedUnderlay.JUMBO : anyMtu(site);
+            underlay.setMtus(site.host, site.uplink, site.path);
+            text.append("; uplink " + site.uplink + ", path " + site.path);
+        }
+        System.out.println(text);
+    }
+
+    /** The release loses one-shot datagrams on a narrow path, whatever its peers do. */
+    private int anyMtu(Site site) {
+        int mtu =
+                random.nextInt(4) == 0
+                        ? random.nextInt(MIN, RoutedUnderlay.JUMBO)
+                        : USUAL[random.nextInt(USUAL.length)];
+        return site.isReleased ? Math.max(mtu, Lab.ETHERNET_MTU) : mtu;
+    }
+
+    private int mtuOf(Site site) {
+        return sites.stream().anyMatch(one -> one.isReleased)
+                ? Lab.CONTAINER_MTU
+                : Math.max(MIN, site.uplink - ENCRYPTED_SLEEVE);
+    }
+
+    private void awaitLimits() {
+        for (Site site : sites) {
+            MtuTraffic.awaitMtu(site.box.namespace(), "eth0", mtuOf(site));
+            sites.stream().filter(one -> one != site).forEach(other -> awaitLimit(site, other));
+        }
+    }
+
+    private void awaitLimit(Site site, Site other) {
+        String peer = other.host.peerName();
+        int path = carried(Math.min(site.narrowest(), other.narrowest()));
+        int limit = Math.min(path, Math.min(mtuOf(site), mtuOf(other)));
+        boolean hasRelease = site.isReleased || other.isReleased;
+        if (flags.contains("--datapath=sleeve")) {
+            site.host.awaitConnection("established", "sleeve " + peer, Host.SOON);
+        } else if (hasRelease && limit < Lab.CONTAINER_MTU) {
+            site.host.awaitConnection("established", peer, Host.SOON);
+        } else {
+            String cause = limit == mtuOf(other) ? " limit=peer" : " limit=path";
+            String text = "mtu=" + limit + (limit == mtuOf(site) ? "$" : cause);
+            site.host.awaitConnection("established", "fastdp " + peer + ".*" + text, Host.SOON);
+        }
+    }
+
+    private int carried(int pathMtu) {
+        boolean isEncrypted = flags.stream().anyMatch(flag -> flag.startsWith("--password"));
+        // ESP pads to four bytes.
+        return isEncrypted ? (pathMtu & ~3) - VXLAN - ESP : pathMtu - VXLAN;
+    }
+
+    private void sendNewTraffic() throws Exception {
+        for (Site site : sites) {
+            for (Site other : sites) {
+                boolean isNarrow = Math.min(site.narrowest(), other.narrowest()) < Lab.ETHERNET_MTU;
+                if (other != site && !(site.isReleased && isNarrow)) {
+                    send(site, other);
+                }
+            }
+        }
+    }
+
+    private void send(Site site, Site other) throws Exception {
+        NetworkNamespace from = site.box.namespace();
+        NetworkNamespace to = other.box.namespace();
+        for (String address : List.of(other.box.ip(), other.box.ipv6(), MtuTraffic.GROUP)) {
+            // The longest that leaves in one packet, one around that size, and any.
+            int whole = mtuOf(site) - (address.contains(":") ? 48 : 28);
+            int any = random.nextInt(1, MtuTraffic.DATAGRAM_MAX + 1);
+            for (int size : List.of(whole, random.nextInt(MIN - 100, whole + 100), any)) {
+                MtuTraffic.awaitOneShot(from, to, address, size);
+            }
+        }
+        String address = random.nextBoolean() ? other.box.ip() : other.box.ipv6();
+        try (SteadyStream stream = MtuTraffic.stream(from, to, address)) {
+            MtuTraffic.awaitProgress(stream);
+        }
+    }
+
+    private Site next(Site site) {
+        return sites.get((sites.indexOf(site) + 1) % sites.size());
+    }
+}
