@@ -1,11 +1,13 @@
 package weave.core.conductor;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import weave.core.engine.FastPath;
 import weave.core.fastdp.FastControl;
 import weave.core.fastdp.FastHeartbeat;
 import weave.core.fastdp.FastLink;
-import weave.core.fastdp.FastLinkActions;
 import weave.core.fastdp.FastMtu;
 import weave.core.fastdp.KernelDatapath;
 import weave.core.fastdp.PathLimitSearch;
@@ -18,6 +20,8 @@ import weave.core.frame.Ethernet;
  * by other threads.
  */
 final class FastPathLimit {
+    private static final Logger LOG = System.getLogger("weaved.fastdp");
+
     /** A report names no older probe, which may have passed before the path changed. */
     private static final long RECENT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -27,6 +31,7 @@ final class FastPathLimit {
     private final ControlMessenger messenger;
     private final NeighbourMtu neighbour;
     private final PathLimitSearch search;
+    private final Consumer<String> log;
 
     /** What the searches have found towards the neighbour, and from it; 0 before the first. */
     private int outbound;
@@ -45,7 +50,7 @@ final class FastPathLimit {
     FastPathLimit(
             FastPath path,
             FastLink link,
-            FastLinkActions actions,
+            ConductedFastPath owner,
             FastCarrier carrier,
             ControlMessenger messenger,
             NeighbourMtu neighbour,
@@ -56,7 +61,8 @@ final class FastPathLimit {
         this.messenger = messenger;
         this.neighbour = neighbour;
         own = ownMtu;
-        search = new PathLimitSearch(actions::sendHeartbeat, this::found);
+        search = new PathLimitSearch(owner::sendHeartbeat, this::found);
+        log = text -> LOG.log(Level.INFO, owner.logName() + text);
         update();
     }
 
@@ -199,6 +205,9 @@ final class FastPathLimit {
         path.publishLimit(mtu, cause != MtuLimit.HOST);
         int enforced = cause == MtuLimit.HOST ? KernelDatapath.NO_LIMIT : mtu;
         if (isBegun && enforced != programmed) {
+            if (enforced != KernelDatapath.NO_LIMIT || programmed > 0) {
+                log.accept("the limit is " + mtu + " bytes, set by the " + cause);
+            }
             programmed = enforced;
             carrier.limit(path.remotePeer(), enforced);
         }

@@ -65,7 +65,7 @@ public final class EventRing {
      */
     public static final int UPCALLS_LOST = 10;
 
-    /** A datagram has left that was not much shorter than the path allows; told when awaited. */
+    /** A datagram has left that a narrower path would lose; told when awaited. */
     public static final int LONG_SENT = 11;
 
     /** The connection's TCP tunnel has ended. */

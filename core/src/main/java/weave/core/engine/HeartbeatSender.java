@@ -1,6 +1,7 @@
 package weave.core.engine;
 
 import weave.core.control.ForwardingTable;
+import weave.core.fastdp.FastHeartbeat;
 import weave.core.tuning.Dscp;
 import weave.core.udp.DatagramSender;
 import weave.core.udp.Endpoint;
@@ -47,6 +48,10 @@ final class HeartbeatSender implements AutoCloseable {
         }
         transmitter.begin(routes.currentAcquire());
         transmitter.heartbeat(path, length, connectionUid);
+        if (FastHeartbeat.isLong(length)) {
+            // Joined to the next one as a GSO packet, it would pass a narrow virtual link.
+            sender.flush();
+        }
     }
 
     void flush() {

@@ -29,6 +29,9 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     /** Frames from this length on are bulk traffic: two of them do not share a datagram. */
     static final int BULK_LENGTH = 768;
 
+    /** Half an Ethernet frame. A jumbo path may narrow below datagrams that are short for it. */
+    private static final int LONG_LENGTH = 750;
+
     private final int id;
     private final long remotePeer;
     private final UdpAddress localAddress;
@@ -474,7 +477,7 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     private void noteSent(int length, LaneSocket socket) {
         uncountedDatagrams++;
         uncountedBytes += length;
-        longSent |= length > maxPayload >> 1;
+        longSent |= length > Math.min(maxPayload >> 1, LONG_LENGTH);
         if (lane != null && socket != null) {
             lane.sent(length);
         }

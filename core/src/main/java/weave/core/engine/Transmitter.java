@@ -4,6 +4,7 @@ import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import weave.core.control.ForwardingSnapshot;
+import weave.core.fastdp.FastHeartbeat;
 import weave.core.frame.Ethernet;
 import weave.core.frame.FrameClass;
 import weave.core.frame.FrameMemory;
@@ -244,6 +245,10 @@ final class Transmitter {
     void fastHeartbeat(int connectionId, int length, long connectionUid) {
         makeRoom();
         fast.heartbeat(connectionId, length, connectionUid);
+        if (FastHeartbeat.isLong(length)) {
+            // It must leave alone: see HeartbeatSender.
+            flush();
+        }
     }
 
     /**

@@ -22,7 +22,7 @@ public final class PathLimitSearch {
 
     private static final long FRUITLESS_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
-    /** Keeps the request out of the last probe's GSO packet, which would be lost as a whole. */
+    /** Lets the probes arrive first, also where short packets take a quicker way. */
     private static final long REQUEST_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);

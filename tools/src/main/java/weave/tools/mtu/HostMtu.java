@@ -125,7 +125,9 @@ public final class HostMtu {
         HostSnapshot host = state.snapshot();
         record = record.with(meshMtu(fixed, nowNanos), widestNeighbour(host));
         if (record.mesh() != 0) {
-            return automatic(record.mesh(), "as on the peers that run Weave Net or weaved 0.2.0");
+            return automatic(
+                    record.mesh(),
+                    "as on present or recent peers with Weave Net or an older weaved");
         }
         Optional<UplinkMtu> uplink = UplinkMtu.towards(knownHosts(), host, config.bridge());
         if (uplink.isEmpty() && record.neighbour().isEmpty()) {

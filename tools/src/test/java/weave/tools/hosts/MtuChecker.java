@@ -61,7 +61,7 @@ final class MtuChecker {
                 streams.add(MtuTraffic.stream(from.box.namespace(), to.namespace(), to.ipv6()));
             }
             for (int round = 0; round < rounds; round++) {
-                checker.change();
+                checker.change(Math.floorMod(seed + round, 2) == 0);
                 checker.awaitLimits();
                 streams.forEach(MtuTraffic::awaitProgress);
                 checker.sendNewTraffic();
@@ -92,8 +92,7 @@ final class MtuChecker {
         site.box = lab.container(site.host, mtuOf(site));
     }
 
-    private void change() {
-        boolean isFiltered = random.nextBoolean();
+    private void change(boolean isFiltered) {
         underlay.filterIcmp(isFiltered);
         StringBuilder text = new StringBuilder("ICMP filtered: " + isFiltered);
         for (Site site : sites) {

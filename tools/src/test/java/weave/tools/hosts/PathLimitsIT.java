@@ -109,6 +109,23 @@ class PathLimitsIT {
         MtuTraffic.awaitOneShot(left.namespace(), right.namespace(), right.ipv6(), ONE_PACKET);
     }
 
+    /** The links pass GSO packets of any size, as those of virtual machines can. */
+    @Test
+    void shouldFollowASwitchPortWhenItNarrowsAndWidensUnderAnIdleConnection() {
+        one = lab.host("one");
+        two = lab.host("two");
+        NetworkNamespace hub = lab.network(JUMBO, one, two);
+        one.start(AUTO);
+        two.start(AUTO, one.address());
+        one.awaitCarriedBy("fastdp", two);
+
+        hub.ip("link set port2 mtu 1500");
+        // A veth takes a VLAN tag more than its MTU.
+        two.awaitConnection("established", "fastdp .*mtu=145[04] limit=path", Host.SOON);
+        hub.ip("link set port2 mtu " + JUMBO);
+        two.awaitConnection("established", "fastdp .*mtu=8898$", Host.SOON);
+    }
+
     @Soak
     @Test
     void shouldLimitRelayedFramesWhenTheSecondHopIsNarrow() throws Exception {

@@ -1,7 +1,5 @@
 package weave.tools.hosts;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -63,8 +61,7 @@ class UnderlayMtuIT {
         Container right = lab.container(three);
         left.awaitReaches(right, Host.SOON);
         Traffic.tcpBothWays(left, right, TRANSFER_BYTES);
-        String route = left.namespace().ip("route get " + right.ip());
-        assertTrue(route.contains(" mtu "), route);
+        MtuTraffic.awaitError(left.namespace(), right.ip(), 838);
     }
 
     /** As behind a router whose MTU has changed and whose refusals are filtered. */

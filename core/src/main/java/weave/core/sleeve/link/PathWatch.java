@@ -72,7 +72,7 @@ final class PathWatch {
         this.search = search;
     }
 
-    /** A datagram has left that was not much shorter than the path allows. */
+    /** A datagram has left that a narrower path would lose. */
     void longDatagramSent(long nowNanos) {
         if (state != State.IDLE) {
             return;

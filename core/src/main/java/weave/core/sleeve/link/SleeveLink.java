@@ -202,7 +202,7 @@ public final class SleeveLink {
         }
     }
 
-    /** A datagram has left that was not much shorter than the path allows. */
+    /** A datagram has left that a narrower path would lose. */
     public void longDatagramSent(long nowNanos) {
         if (!stopped && established) {
             // Unwatched, a path may have widened and narrowed again: then the MTU is still right,

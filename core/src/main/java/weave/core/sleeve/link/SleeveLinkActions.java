@@ -25,8 +25,8 @@ public interface SleeveLinkActions {
     }
 
     /**
-     * Has {@link SleeveLink#longDatagramSent} called once when the next datagram leaves that is not
-     * much shorter than the path allows. This is so from the beginning.
+     * Has {@link SleeveLink#longDatagramSent} called once when the next datagram leaves that a
+     * narrower path would lose. This is so from the beginning.
      */
     void awaitLongDatagram();
 
