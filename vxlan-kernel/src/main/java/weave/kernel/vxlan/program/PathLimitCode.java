@@ -1,7 +1,6 @@
 package weave.kernel.vxlan.program;
 
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_l4_csum_replace;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_load_bytes;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_store_bytes;
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
@@ -213,10 +212,6 @@ final class PathLimitCode {
 
     /** Copies from the frame's offset in R2. */
     private void read(Location to, Label truncated) {
-        asm.mov(R1, R6)
-                .address(R3, to)
-                .mov(R4, to.size())
-                .call(BPF_FUNC_skb_load_bytes)
-                .jumpIf(R0, NOT_EQUAL, 0, truncated);
+        Snippets.loadBytes(asm, to).jumpIf(R0, NOT_EQUAL, 0, truncated);
     }
 }

@@ -1,6 +1,5 @@
 package weave.kernel.vxlan.program;
 
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_load_bytes;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_store_bytes;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
@@ -38,12 +37,7 @@ final class ProbeCode {
 
     /** Jumps unless the frame at {@code offset} is a probe. Changes R0 to R5. */
     static void recognise(DatapathWriter out, int offset, String other) {
-        out.asm
-                .mov(R1, R6)
-                .mov(R2, offset)
-                .address(R3, out.probe)
-                .mov(R4, ProbeFrame.HEADER_LENGTH)
-                .call(BPF_FUNC_skb_load_bytes)
+        Snippets.loadBytes(out.asm.mov(R2, offset), out.probe.slice(0, ProbeFrame.HEADER_LENGTH))
                 .jumpIf(R0, NOT_EQUAL, 0, other)
                 .load(R1, out.probe.slice(0, Long.BYTES))
                 .load(R2, out.probe.slice(Long.BYTES, Long.BYTES))

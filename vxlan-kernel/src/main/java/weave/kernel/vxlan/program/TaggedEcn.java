@@ -1,7 +1,6 @@
 package weave.kernel.vxlan.program;
 
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_l3_csum_replace;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_load_bytes;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_store_bytes;
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
@@ -101,11 +100,7 @@ final class TaggedEcn {
 
     /** Copies four bytes at offset R8 to the stack, and loads the EtherType into R1. */
     private void loadType() {
-        asm.mov(R1, R6)
-                .mov(R2, R8)
-                .address(R3, copy)
-                .mov(R4, Integer.BYTES)
-                .call(BPF_FUNC_skb_load_bytes)
+        Snippets.loadBytes(asm.mov(R2, R8), copy.slice(0, Integer.BYTES))
                 .jumpIf(R0, NOT_EQUAL, 0, done)
                 .load(R1, copy.slice(0, Short.BYTES));
     }

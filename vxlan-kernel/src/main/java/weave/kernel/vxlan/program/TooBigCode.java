@@ -3,7 +3,6 @@ package weave.kernel.vxlan.program;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_csum_diff;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_redirect;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_change_tail;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_load_bytes;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_store_bytes;
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
@@ -140,12 +139,7 @@ final class TooBigCode {
     }
 
     private void read(int offset, Location to) {
-        asm.mov(R1, R6)
-                .mov(R2, offset)
-                .address(R3, to)
-                .mov(R4, to.size())
-                .call(BPF_FUNC_skb_load_bytes)
-                .jumpIf(R0, NOT_EQUAL, 0, drop);
+        Snippets.loadBytes(asm.mov(R2, offset), to).jumpIf(R0, NOT_EQUAL, 0, drop);
     }
 
     private void swapAddresses(int quote, int source, int length) {
