@@ -18,10 +18,6 @@ final class RoutedUnderlay {
         Internet.shell(router, "sysctl -qw net.ipv4.ip_forward=1");
     }
 
-    NetworkNamespace router() {
-        return router;
-    }
-
     Host add(Host host, int uplinkMtu) {
         hosts.add(host);
         String gateway = Lab.address(hosts.size(), 1);
