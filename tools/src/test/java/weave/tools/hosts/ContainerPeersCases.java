@@ -387,6 +387,6 @@ abstract class ContainerPeersCases {
         one.run(List.of(Host.WEAVE, "reset")).orFail();
         one.awaitExit();
         String rules = run(one, "iptables-save") + run(one, "ip6tables-save");
-        assertFalse(rules.contains("WEAVE-PEERS"), rules);
+        assertFalse(rules.contains("WEAVE-PEERS") || rules.contains("WEAVE-MESH"), rules);
     }
 }

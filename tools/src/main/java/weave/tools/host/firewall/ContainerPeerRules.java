@@ -16,10 +16,12 @@ import weave.core.fastdp.VxlanLayout;
  *
  * <pre>
  *   mangle  INPUT, FORWARD   to WEAVE-PEERS, or to WEAVE-PEERS-bridge for any bridge but "weave"
- *           WEAVE-PEERS      out by a container bridge: return
- *                            in by a container bridge, to a mesh port: drop
- *                            in by a container bridge, UDP from the mesh's port: drop
+ *           WEAVE-PEERS      in by a container bridge: go to WEAVE-MESH
+ *           WEAVE-MESH       out by a container bridge: return
+ *                            to a mesh port, or UDP from the mesh's port: drop
  * </pre>
+ *
+ * <p>Every tunnel packet passes the first chain, so that has only one rule for each bridge.
  *
  * <p>During a failover sleeve also receives at its lanes' ports, but only from a neighbour's mesh
  * port. Masquerading would give a container's datagram that source.
@@ -37,6 +39,7 @@ record ContainerPeerRules(String bridge, Collection<String> containerBridges, in
     static final String TABLE = "mangle";
 
     private static final String CHAIN = "WEAVE-PEERS";
+    private static final String DROPPING_CHAIN = "WEAVE-MESH";
     private static final Pattern JUMP = Pattern.compile("-j " + CHAIN + "(-\\S+)?");
     private static final int PORT_MAX = 65_535;
 
@@ -46,7 +49,11 @@ record ContainerPeerRules(String bridge, Collection<String> containerBridges, in
     }
 
     String chain() {
-        return bridge.equals("weave") ? CHAIN : CHAIN + "-" + bridge;
+        return ofBridge(CHAIN);
+    }
+
+    private String ofBridge(String chain) {
+        return bridge.equals("weave") ? chain : chain + "-" + bridge;
     }
 
     @Override
@@ -57,30 +64,36 @@ record ContainerPeerRules(String bridge, Collection<String> containerBridges, in
     WantedTable table() {
         List<String> rules = new ArrayList<>();
         containerBridges.forEach(name -> rules.add("-o " + name + " -j RETURN"));
-        String udpPorts = udpPorts(":");
-        for (String name : containerBridges) {
-            rules.add("-i " + name + " -p tcp -m tcp --dport " + port + " -j DROP");
-            rules.add("-i " + name + " -p udp -m udp --dport " + udpPorts + " -j DROP");
-            rules.add("-i " + name + " -p udp -m udp --sport " + port + " -j DROP");
-        }
+        rules.add("-p tcp -m tcp --dport " + port + " -j DROP");
+        rules.add("-p udp -m udp --dport " + udpPorts(":") + " -j DROP");
+        rules.add("-p udp -m udp --sport " + port + " -j DROP");
+        String dropping = ofBridge(DROPPING_CHAIN);
+        // A chain must exist before the rules that refer to it.
+        Map<String, List<String>> chains = new LinkedHashMap<>();
+        chains.put(dropping, rules);
+        chains.put(
+                chain(),
+                containerBridges.stream().map(name -> "-i " + name + " -g " + dropping).toList());
         Map<String, List<String>> first = new LinkedHashMap<>();
         first.put("INPUT", List.of(jump()));
         first.put("FORWARD", List.of(jump()));
         Sharing sharing = new Sharing(_ -> false, this::allowedAbove, false);
-        return new WantedTable(TABLE, true, Map.of(chain(), rules), first, Map.of(), sharing);
+        return new WantedTable(TABLE, true, chains, first, Map.of(), sharing);
     }
 
     /** The same for a host without iptables, in one table for IPv4 and IPv6. */
     @Override
     public NftTable nftTable() {
         List<String> rules = new ArrayList<>();
-        containerBridges.forEach(name -> rules.add("oifname " + NftTable.quote(name) + " return"));
-        for (String name : containerBridges) {
-            String from = "iifname " + NftTable.quote(name);
-            rules.add(from + " tcp dport " + port + " drop");
-            rules.add(from + " udp dport " + udpPorts("-") + " drop");
-            rules.add(from + " udp sport " + port + " drop");
-        }
+        String bridges =
+                containerBridges.stream()
+                        .map(NftTable::quote)
+                        .collect(Collectors.joining(", ", "{ ", " }"));
+        rules.add("iifname != " + bridges + " return");
+        rules.add("oifname " + bridges + " return");
+        rules.add("tcp dport " + port + " drop");
+        rules.add("udp dport " + udpPorts("-") + " drop");
+        rules.add("udp sport " + port + " drop");
         return new NftTable(NftTable.Kind.PEERS, bridge)
                 .chain("input", "filter hook input priority -150", rules)
                 .chain("forward", "filter hook forward priority -150", rules);

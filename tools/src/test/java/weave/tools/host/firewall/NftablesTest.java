@@ -70,7 +70,8 @@ class NftablesTest {
     @Test
     void shouldAllowTheBypassWhenOnlyOurTablesExist() throws Exception {
         install();
-        NftTable peers = new ContainerPeerRules("weave", List.of("weave"), 6783).nftTable();
+        NftTable peers =
+                new ContainerPeerRules("weave", List.of("weave", "docker0"), 6783).nftTable();
         assertTrue(host.namespace.call(() -> Nftables.establish(peers)));
         assertFalse(host.namespace.call(() -> Nftables.establish(peers)));
         assertEquals(BridgeRules.STANDARD, host.bridgeVerdict().rules());
