@@ -47,8 +47,15 @@ public final class OpenvswitchConstants {
     public static final int OVS_KEY_ATTR_PRIORITY = 2;
     public static final int OVS_KEY_ATTR_IN_PORT = 3;
     public static final int OVS_KEY_ATTR_ETHERNET = 4;
+    public static final int OVS_KEY_ATTR_ETHERTYPE = 6;
+    public static final int OVS_KEY_ATTR_IPV4 = 7;
+    public static final int OVS_KEY_ATTR_IPV6 = 8;
+    public static final int OVS_KEY_ATTR_TCP = 9;
     public static final int OVS_KEY_ATTR_SKB_MARK = 15;
     public static final int OVS_KEY_ATTR_TUNNEL = 16;
+    public static final int OVS_KEY_ATTR_TCP_FLAGS = 18;
+
+    public static final int OVS_FRAG_TYPE_LATER = 2;
 
     public static final int OVS_TUNNEL_KEY_ATTR_ID = 0;
     public static final int OVS_TUNNEL_KEY_ATTR_IPV4_SRC = 1;

@@ -70,10 +70,13 @@ final class FlowCompiler {
      * @param frame the key of a frame, or of a flow made here earlier
      */
     Treatment compile(FlowKey frame) {
-        if (frame.tunnel() != null) {
-            return fromTunnel(frame);
+        FlowKey key = frame.with(PacketKind.ANY);
+        if (key.tunnel() != null) {
+            return fromTunnel(key);
         }
-        return frame.inPort() == ports.userSpace() ? fromUserSpace(frame) : fromContainers(frame);
+        return key.inPort() == ports.userSpace()
+                ? fromUserSpace(key)
+                : fromContainers(key, frame.kind());
     }
 
     /** The peer at which a frame out of a tunnel entered the overlay; {@code NONE} if unknown. */
@@ -97,7 +100,7 @@ final class FlowCompiler {
         return isGroup && !all.isEmpty() ? Treatment.flow(key, all) : Treatment.once(key, all);
     }
 
-    private Treatment fromContainers(FlowKey frame) {
+    private Treatment fromContainers(FlowKey frame, PacketKind kind) {
         List<FlowAction> everywhere = outputs(ports.localsBut(frame.inPort()));
         everywhere.addAll(toUserSpace());
         if (!ports.isLocal(frame.inPort()) || frame.source() == FlowKey.ANY) {
@@ -129,7 +132,19 @@ final class FlowCompiler {
         if (peer == NONE) {
             return Treatment.once(frame, everywhere);
         }
-        return toPeer(frame, snapshot.self(), peer, 0);
+        return clamping(toPeer(frame, snapshot.self(), peer, 0), kind);
+    }
+
+    /** On a path with a limit, leaves SYNs to user space, because no action can clamp the MSS. */
+    private Treatment clamping(Treatment whole, PacketKind kind) {
+        if (whole.actions().stream().noneMatch(OutputByLength.class::isInstance)) {
+            return whole;
+        }
+        if (kind.equals(PacketKind.ANY)) {
+            return Treatment.once(whole.key(), whole.actions());
+        }
+        return Treatment.flow(
+                whole.key().with(kind), kind.isSyn() ? toUserSpace() : whole.actions());
     }
 
     private Treatment fromTunnel(FlowKey frame) {

@@ -25,7 +25,8 @@ import weave.linux.openvswitch.OvsKeyEthernet;
  * @param source their source MAC, or {@link #ANY}
  * @param destination their destination MAC, or {@link #ANY}
  */
-public record FlowKey(int inPort, TunnelKey tunnel, long source, long destination) {
+public record FlowKey(
+        int inPort, TunnelKey tunnel, long source, long destination, PacketKind kind) {
     /** Stands for any MAC. */
     public static final long ANY = -1;
 
@@ -36,6 +37,11 @@ public record FlowKey(int inPort, TunnelKey tunnel, long source, long destinatio
      * says that it does not matter.
      */
     private static final int SOME_ADDRESS = 0xFFFF_FFFF;
+
+    /** A key for packets of any kind. */
+    public FlowKey(int inPort, TunnelKey tunnel, long source, long destination) {
+        this(inPort, tunnel, source, destination, PacketKind.ANY);
+    }
 
     /** A key for frames from a port that is no tunnel. */
     public static FlowKey ofFrame(int inPort, long source, long destination) {
@@ -50,6 +56,10 @@ public record FlowKey(int inPort, TunnelKey tunnel, long source, long destinatio
     /** This key for frames with any MACs. */
     FlowKey withoutMacs() {
         return new FlowKey(inPort, tunnel, ANY, ANY);
+    }
+
+    FlowKey with(PacketKind other) {
+        return new FlowKey(inPort, tunnel, source, destination, other);
     }
 
     /** Appends the key, by which the kernel knows the flow. */
@@ -67,6 +77,7 @@ public record FlowKey(int inPort, TunnelKey tunnel, long source, long destinatio
                             ethernet(
                                     source == ANY ? 0 : source,
                                     destination == ANY ? 0 : destination));
+                    kind.writeKey(key);
                 });
     }
 
@@ -85,6 +96,7 @@ public record FlowKey(int inPort, TunnelKey tunnel, long source, long destinatio
                     mask.putBytes(
                             OVS_KEY_ATTR_ETHERNET,
                             ethernet(source == ANY ? 0 : EXACT, destination == ANY ? 0 : EXACT));
+                    kind.writeMask(mask);
                 });
     }
 

@@ -28,6 +28,7 @@ final class FlowKeyReader {
     private int mark;
     private long source;
     private long destination;
+    private final PacketKind.Reader kind = new PacketKind.Reader();
 
     /** Whether the key or mask has anything else that is not zero. */
     private boolean hasMore;
@@ -54,8 +55,10 @@ final class FlowKeyReader {
         values.mark &= bits.mark;
         FlowKey exact = values.exact();
         boolean isDecrypted = exact.tunnel() != null && exact.tunnel().isDecrypted();
+        PacketKind kind = bits.kind.isMaskOf(PacketKind.ANY) ? PacketKind.ANY : exact.kind();
         boolean isOurs =
                 !bits.hasMore
+                        && bits.kind.isMaskOf(kind)
                         && bits.inPort == -1
                         && (bits.mark == 0 || bits.mark == EspKernel.MARK && isDecrypted)
                         && isAllOrNothing(bits.source)
@@ -72,7 +75,8 @@ final class FlowKeyReader {
                         exact.inPort(),
                         exact.tunnel(),
                         bits.source == 0 ? FlowKey.ANY : exact.source(),
-                        bits.destination == 0 ? FlowKey.ANY : exact.destination()));
+                        bits.destination == 0 ? FlowKey.ANY : exact.destination(),
+                        kind));
     }
 
     private FlowKey exact() {
@@ -80,7 +84,7 @@ final class FlowKeyReader {
                 hasTunnel
                         ? new TunnelKey((int) tunnelId, tunnelSource, (mark & EspKernel.MARK) != 0)
                         : null;
-        return new FlowKey(inPort, tunnel, source, destination);
+        return new FlowKey(inPort, tunnel, source, destination, kind.kind());
     }
 
     private static boolean isAllOrNothing(long bits) {
@@ -95,7 +99,7 @@ final class FlowKeyReader {
                 case OVS_KEY_ATTR_SKB_MARK -> reader.mark = attributes.asInt();
                 case OVS_KEY_ATTR_TUNNEL -> reader.readTunnel(attributes.nested());
                 case OVS_KEY_ATTR_ETHERNET -> reader.readEthernet(attributes);
-                default -> reader.hasMore |= !isZero(attributes.asBytes());
+                default -> reader.hasMore |= !isZero(reader.kind.take(attributes));
             }
         }
         return reader;

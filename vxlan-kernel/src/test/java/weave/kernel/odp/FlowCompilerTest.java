@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.VxlanLayout;
 import weave.core.frame.Ethernet;
+import weave.core.frame.Ipv4;
 import weave.core.tuning.Dscp;
 import weave.kernel.odp.FlowAction.Output;
 import weave.kernel.odp.FlowAction.SetMark;
@@ -63,6 +64,22 @@ class FlowCompilerTest {
         assertFlow(fromBridge(HERE, AT_B), new SetTunnel(id(A_ID, B_ID), B_IP, 0, 0), out(VXLAN));
         // Behind a neighbour: the identifier names the peer, the packet goes to the neighbour.
         assertFlow(fromBridge(HERE, AT_C), new SetTunnel(id(A_ID, C_ID), B_IP, 0, 0), out(VXLAN));
+    }
+
+    @Test
+    void shouldLeaveOnlySynsAndLongFramesToUserSpaceWhenThePathHasALimit() {
+        FlowKey any = fromBridge(HERE, AT_B);
+        FlowKey syn = any.with(new PacketKind(Ethernet.TYPE_IPV6, Ipv4.PROTOCOL_TCP, true));
+        FlowKey ack = any.with(new PacketKind(Ethernet.TYPE_IPV6, Ipv4.PROTOCOL_TCP, false));
+        SetTunnel tunnel = new SetTunnel(id(A_ID, B_ID), B_IP, 0, 0);
+        assertFlow(syn, any, tunnel, out(VXLAN));
+
+        neighbours.limit(B, 1300);
+
+        FlowAction byLength = new FlowAction.OutputByLength(1314, VXLAN, TAP);
+        assertFlow(syn, out(TAP));
+        assertFlow(ack, tunnel, byLength);
+        assertOnce(any, tunnel, byLength);
     }
 
     @Test

@@ -4,13 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import weave.core.control.ForwardingSnapshot;
+import weave.core.fastdp.KernelDatapath;
 import weave.core.overlay.OverlayTraffic;
 import weave.core.udp.UdpAddress;
 import weave.testkit.Await;
@@ -54,6 +59,40 @@ class OdpDatapathTest {
         assertTrue(traffic.datagramsSent() > 20, "sent " + traffic);
         assertTrue(traffic.datagramsReceived() > 20, "received " + traffic);
         assertNothingRefused();
+    }
+
+    @Test
+    void shouldLeaveOnlySynsToUserSpaceWhenThePathHasALimit() throws Exception {
+        connect();
+        ping(3);
+        left.datapath().limit(right.peer, 1300);
+        ping(3);
+        try (ServerSocket server = right.container.call(() -> new ServerSocket(0))) {
+            left.container.call(() -> new Socket("10.32.0.2", server.getLocalPort())).close();
+        }
+
+        awaitFlowMatching("proto=1\\b.*actions:set\\(tunnel.*check_pkt_len");
+        awaitFlowMatching("tcp_flags\\(-syn\\).*actions:set\\(tunnel.*check_pkt_len");
+        awaitFlowMatching("tcp_flags\\(\\+syn\\).*actions:\\d+$");
+        long sent = left.datapath().traffic(right.peer).datagramsSent();
+        ping(10);
+        Await.until(
+                "the flows are read back and counted",
+                PATIENCE,
+                () -> left.datapath().traffic(right.peer).datagramsSent() >= sent + 10);
+
+        left.datapath().limit(right.peer, KernelDatapath.NO_LIMIT);
+        ping(3);
+        assertFalse(left.flows().contains("proto="), left.flows());
+        assertNothingRefused();
+    }
+
+    private void awaitFlowMatching(String expression) {
+        Predicate<String> matches = Pattern.compile(expression).asPredicate();
+        Await.until(
+                () -> expression + " in " + left.flows(),
+                PATIENCE,
+                () -> left.flows().lines().anyMatch(matches));
     }
 
     @Test
