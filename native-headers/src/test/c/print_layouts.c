@@ -584,6 +584,7 @@ static void print_linux_bpf(void)
     CONSTANT(BPF_FUNC_skb_change_type);
     CONSTANT(BPF_FUNC_get_hash_recalc);
     CONSTANT(BPF_FUNC_skb_pull_data);
+    CONSTANT(BPF_FUNC_csum_update);
     CONSTANT(BPF_FUNC_skb_change_head);
     CONSTANT(BPF_FUNC_skb_adjust_room);
     CONSTANT(BPF_FUNC_xdp_adjust_head);
@@ -897,6 +898,12 @@ static void print_linux_openvswitch(void)
     CONSTANT(OVS_KEY_ATTR_ETHERNET);
     CONSTANT(OVS_KEY_ATTR_SKB_MARK);
     CONSTANT(OVS_KEY_ATTR_TUNNEL);
+    CONSTANT(OVS_KEY_ATTR_ETHERTYPE);
+    CONSTANT(OVS_KEY_ATTR_IPV4);
+    CONSTANT(OVS_KEY_ATTR_IPV6);
+    CONSTANT(OVS_KEY_ATTR_TCP);
+    CONSTANT(OVS_KEY_ATTR_TCP_FLAGS);
+    CONSTANT(OVS_FRAG_TYPE_LATER);
     CONSTANT(OVS_TUNNEL_KEY_ATTR_ID);
     CONSTANT(OVS_TUNNEL_KEY_ATTR_IPV4_SRC);
     CONSTANT(OVS_TUNNEL_KEY_ATTR_IPV4_DST);

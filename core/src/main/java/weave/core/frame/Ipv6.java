@@ -29,6 +29,8 @@ public final class Ipv6 {
     public static final int HOP_BY_HOP = 0;
 
     /** Next header: options for the destination. */
+    public static final int ICMPV6 = 58;
+
     public static final int DESTINATION_OPTIONS = 60;
 
     private Ipv6() {}

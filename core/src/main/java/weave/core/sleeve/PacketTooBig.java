@@ -33,7 +33,6 @@ public final class PacketTooBig {
     private static final int HOP_LIMIT = 64;
     private static final int DESTINATION_OFFSET = Ipv6.SOURCE_OFFSET + Ipv6.ADDRESS_LENGTH;
     private static final byte MULTICAST_PREFIX = (byte) 0xFF;
-    private static final int ICMPV6 = 58;
     private static final int TYPE = 2;
     private static final int FIRST_INFORMATIONAL_TYPE = 128;
     private static final int ICMP_HEADER_LENGTH = 8;
@@ -84,7 +83,7 @@ public final class PacketTooBig {
         int named = Math.max(MTU_MIN, Oversize.mtuBehind(header, mtu));
         to.putInt(icmp + MTU_OFFSET, named, ByteOrder.BIG_ENDIAN);
         to.putBytes(icmp + ICMP_HEADER_LENGTH, frame, original, ICMP_LENGTH - ICMP_HEADER_LENGTH);
-        int sum = Checksum.add(Checksum.pseudoHeaderIpv6(to, ip, ICMPV6), ICMP_LENGTH);
+        int sum = Checksum.add(Checksum.pseudoHeaderIpv6(to, ip, Ipv6.ICMPV6), ICMP_LENGTH);
         sum = Checksum.add(sum, Checksum.sum(to, icmp, ICMP_LENGTH));
         to.putShort(icmp + CHECKSUM_OFFSET, (short) Checksum.complement(sum), ByteOrder.BIG_ENDIAN);
         return header + MTU_MIN;
@@ -93,7 +92,7 @@ public final class PacketTooBig {
     private static void writeIp(DirectBuffer frame, int original, MutableDirectBuffer to, int ip) {
         to.putInt(ip, VERSION << VERSION_SHIFT, ByteOrder.BIG_ENDIAN);
         to.putShort(ip + Ipv6.PAYLOAD_LENGTH_OFFSET, (short) ICMP_LENGTH, ByteOrder.BIG_ENDIAN);
-        to.putByte(ip + Ipv6.NEXT_HEADER_OFFSET, (byte) ICMPV6);
+        to.putByte(ip + Ipv6.NEXT_HEADER_OFFSET, (byte) Ipv6.ICMPV6);
         to.putByte(ip + HOP_LIMIT_OFFSET, (byte) HOP_LIMIT);
         to.putBytes(
                 ip + Ipv6.SOURCE_OFFSET, frame, original + DESTINATION_OFFSET, Ipv6.ADDRESS_LENGTH);
@@ -107,7 +106,7 @@ public final class PacketTooBig {
     }
 
     private static boolean isError(DirectBuffer frame, int ip) {
-        return Ipv6.nextHeader(frame, ip) == ICMPV6
+        return Ipv6.nextHeader(frame, ip) == Ipv6.ICMPV6
                 && (frame.getByte(ip + Ipv6.HEADER_LENGTH) & 0xFF) < FIRST_INFORMATIONAL_TYPE;
     }
 }

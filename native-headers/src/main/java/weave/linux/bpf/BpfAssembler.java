@@ -295,6 +295,17 @@ public final class BpfAssembler extends ComputingAssembler {
         return emit(BPF_JMP | BPF_CALL, R0, 0, 0, helper);
     }
 
+    /**
+     * Copies bytes of a socket buffer, from the offset in R2. Leaves 0 in R0 unless the packet is
+     * too short. Changes R0 to R5.
+     */
+    public BpfAssembler loadPacketBytes(Register context, Location to) {
+        return mov(Register.R1, context)
+                .address(Register.R3, to)
+                .mov(Register.R4, to.size())
+                .call(BpfHelpers.BPF_FUNC_skb_load_bytes);
+    }
+
     /** Ends the program, which returns {@link Register#R0}. */
     public BpfAssembler exit() {
         return emit(BPF_JMP | BPF_EXIT, R0, 0, 0, 0);

@@ -25,6 +25,7 @@ public final class BpfHelpers {
     public static final int BPF_FUNC_get_hash_recalc = 34;
     public static final int BPF_FUNC_skb_change_tail = 38;
     public static final int BPF_FUNC_skb_pull_data = 39;
+    public static final int BPF_FUNC_csum_update = 40;
     public static final int BPF_FUNC_set_hash_invalid = 41;
     public static final int BPF_FUNC_skb_change_head = 43;
     public static final int BPF_FUNC_xdp_adjust_head = 44;

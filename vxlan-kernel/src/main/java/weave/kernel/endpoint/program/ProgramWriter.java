@@ -3,7 +3,6 @@ package weave.kernel.endpoint.program;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_delete_elem;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_lookup_elem;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_update_elem;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_load_bytes;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_store_bytes;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
@@ -143,11 +142,7 @@ class ProgramWriter {
 
     /** Copies packet bytes from the offset in R2 to the stack. */
     final void loadBytes(Location to, Label truncated) {
-        asm.mov(R1, R6)
-                .address(R3, to)
-                .mov(R4, to.size())
-                .call(BPF_FUNC_skb_load_bytes)
-                .jumpIf(R0, NOT_EQUAL, 0, truncated);
+        asm.loadPacketBytes(R6, to).jumpIf(R0, NOT_EQUAL, 0, truncated);
     }
 
     /** Writes bytes from the stack into the packet at the offset in R2. */

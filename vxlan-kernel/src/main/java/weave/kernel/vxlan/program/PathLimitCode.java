@@ -212,6 +212,6 @@ final class PathLimitCode {
 
     /** Copies from the frame's offset in R2. */
     private void read(Location to, Label truncated) {
-        Snippets.loadBytes(asm, to).jumpIf(R0, NOT_EQUAL, 0, truncated);
+        asm.loadPacketBytes(R6, to).jumpIf(R0, NOT_EQUAL, 0, truncated);
     }
 }

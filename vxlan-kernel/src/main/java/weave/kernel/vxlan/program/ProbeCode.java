@@ -37,7 +37,9 @@ final class ProbeCode {
 
     /** Jumps unless the frame at {@code offset} is a probe. Changes R0 to R5. */
     static void recognise(DatapathWriter out, int offset, String other) {
-        Snippets.loadBytes(out.asm.mov(R2, offset), out.probe.slice(0, ProbeFrame.HEADER_LENGTH))
+        out.asm
+                .mov(R2, offset)
+                .loadPacketBytes(R6, out.probe.slice(0, ProbeFrame.HEADER_LENGTH))
                 .jumpIf(R0, NOT_EQUAL, 0, other)
                 .load(R1, out.probe.slice(0, Long.BYTES))
                 .load(R2, out.probe.slice(Long.BYTES, Long.BYTES))

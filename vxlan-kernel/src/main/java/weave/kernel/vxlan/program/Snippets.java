@@ -1,7 +1,6 @@
 package weave.kernel.vxlan.program;
 
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_lookup_elem;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_load_bytes;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.GREATER;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
@@ -9,8 +8,6 @@ import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
-import static weave.linux.bpf.Register.R4;
-import static weave.linux.bpf.Register.R6;
 
 import weave.core.fastdp.VxlanLayout;
 import weave.kernel.endpoint.maps.PortHandover;
@@ -145,13 +142,5 @@ final class Snippets {
                 .load32(R1, R1, DatapathMaps.SELF)
                 .shiftLeft(tunnelId, VxlanLayout.SHORT_ID_BITS)
                 .or(tunnelId, R1);
-    }
-
-    /**
-     * Copies packet bytes from the offset in R2 to the stack. Expects the context in R6, and leaves
-     * 0 in R0 unless the packet is too short. Changes R0 to R5.
-     */
-    static BpfAssembler loadBytes(BpfAssembler asm, Location to) {
-        return asm.mov(R1, R6).address(R3, to).mov(R4, to.size()).call(BPF_FUNC_skb_load_bytes);
     }
 }

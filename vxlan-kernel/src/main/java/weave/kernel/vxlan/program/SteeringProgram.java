@@ -1,10 +1,10 @@
 package weave.kernel.vxlan.program;
 
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_csum_update;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_sk_assign;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_sk_lookup_udp;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_sk_release;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_pull_data;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_store_bytes;
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
@@ -30,7 +30,6 @@ import weave.kernel.vxlan.maps.DatapathMaps;
 import weave.kernel.vxlan.maps.ProbeFrame;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfCode;
-import weave.linux.bpf.BpfConstants;
 import weave.linux.bpf.Location;
 import weave.linux.bpf.SkBuff;
 
@@ -211,28 +210,13 @@ final class SteeringProgram {
      */
     private void steer() {
         findSocket();
-        // One write for the UDP and VXLAN headers: without GRO, each segment pays for it.
-        Location bytes = out.stack.allocate(FRAME - UDP);
-        // If the host has a NAT table, the kernel takes the socket away from a packet whose source
-        // port is not the port that the socket is connected to. This socket is not connected, so
-        // its port is 0.
-        asm.store(bytes.slice(0, Short.BYTES), 0)
-                .store(bytes.slice(UDP_DESTINATION - UDP, Short.BYTES), network16(udpPort))
-                .load32(R1, R9, UDP + Udp.LENGTH_OFFSET)
-                .store(bytes.slice(Udp.LENGTH_OFFSET, Integer.BYTES), R1)
-                .store(bytes.slice(VXLAN - UDP, Integer.BYTES), network32(VxlanLayout.FLAG_VNI))
-                .store(
-                        bytes.slice(VNI - UDP, Integer.BYTES),
-                        network32(PLAIN_ID << VxlanLayout.VNI_SHIFT));
-        rewrite(UDP, bytes);
-        asm.jumpIf(R0, NOT_EQUAL, 0, "release")
-                .or(R8, MARK)
+        rewrite();
+        asm.or(R8, MARK)
                 .store32(R6, SkBuff.PRIORITY_OFFSET, R8)
                 .mov(R1, R6)
                 .mov(R2, R7)
                 .mov(R3, 0)
                 .call(BPF_FUNC_sk_assign)
-                .label("release")
                 .mov(R1, R7)
                 .call(BPF_FUNC_sk_release);
     }
@@ -262,15 +246,22 @@ final class SteeringProgram {
     }
 
     /**
-     * Writes bytes from the stack into the packet, and corrects the checksum that the network card
-     * has computed.
+     * Sets the source port and the tunnel id, and corrects the checksum that the NIC has computed.
+     * Without GRO each segment passes here, so it writes directly instead of by a helper.
      */
-    private void rewrite(int offset, Location bytes) {
-        asm.mov(R1, R6)
-                .mov(R2, offset)
-                .address(R3, bytes)
-                .mov(R4, bytes.size())
-                .mov(R5, BpfConstants.BPF_F_RECOMPUTE_CSUM)
-                .call(BPF_FUNC_skb_store_bytes);
+    private void rewrite() {
+        int plainId = network32(PLAIN_ID << VxlanLayout.VNI_SHIFT);
+        // In one's complement, the change is the new words plus the inverted old ones.
+        asm.load16(R2, R9, UDP).xor(R2, 0xFFFF);
+        for (int half = 0; half < Integer.BYTES; half += Short.BYTES) {
+            asm.load16(R3, R9, VNI + half).xor(R3, 0xFFFF).add(R2, R3);
+        }
+        asm.add(R2, plainId)
+                // If the host has a NAT table, the kernel takes the socket away from a packet whose
+                // source port is not the one that the socket is connected to, which is 0.
+                .store16(R9, UDP, 0)
+                .store32(R9, VNI, plainId)
+                .mov(R1, R6)
+                .call(BPF_FUNC_csum_update);
     }
 }

@@ -100,7 +100,8 @@ final class TaggedEcn {
 
     /** Copies four bytes at offset R8 to the stack, and loads the EtherType into R1. */
     private void loadType() {
-        Snippets.loadBytes(asm.mov(R2, R8), copy.slice(0, Integer.BYTES))
+        asm.mov(R2, R8)
+                .loadPacketBytes(R6, copy.slice(0, Integer.BYTES))
                 .jumpIf(R0, NOT_EQUAL, 0, done)
                 .load(R1, copy.slice(0, Short.BYTES));
     }

@@ -50,7 +50,6 @@ final class TooBigCode {
     private static final int FRAGMENTATION_NEEDED = 0x0304;
 
     private static final int PACKET_TOO_BIG = 0x0200;
-    private static final int ICMPV6 = 58;
     private static final int VERSION_6 = 0x60;
 
     /** Aligns the IP header on the stack. */
@@ -116,10 +115,10 @@ final class TooBigCode {
                 .store(
                         reply.slice(IP + Ipv6.PAYLOAD_LENGTH_OFFSET, Short.BYTES),
                         network16(payload))
-                .store(reply.slice(IP + Ipv6.NEXT_HEADER_OFFSET, 1), ICMPV6)
+                .store(reply.slice(IP + Ipv6.NEXT_HEADER_OFFSET, 1), Ipv6.ICMPV6)
                 .store(reply.slice(IP + Ipv6.NEXT_HEADER_OFFSET + 1, 1), DirectWay.TTL);
         swapAddresses(icmp + ICMP_LENGTH, Ipv6.SOURCE_OFFSET, Ipv6.ADDRESS_LENGTH);
-        int pseudoHeader = network16(payload + ICMPV6);
+        int pseudoHeader = network16(payload + Ipv6.ICMPV6);
         checksum(IP + Ipv6.SOURCE_OFFSET, icmp + payload, pseudoHeader, icmp + ICMP_CHECKSUM);
         send(Ipv6.HEADER_LENGTH + payload);
     }
@@ -139,7 +138,7 @@ final class TooBigCode {
     }
 
     private void read(int offset, Location to) {
-        Snippets.loadBytes(asm.mov(R2, offset), to).jumpIf(R0, NOT_EQUAL, 0, drop);
+        asm.mov(R2, offset).loadPacketBytes(R6, to).jumpIf(R0, NOT_EQUAL, 0, drop);
     }
 
     private void swapAddresses(int quote, int source, int length) {
