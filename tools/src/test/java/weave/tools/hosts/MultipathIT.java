@@ -1,5 +1,7 @@
 package weave.tools.hosts;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -15,6 +17,9 @@ import weave.testkit.Privileged;
 class MultipathIT {
     private static final int FLOWS = 200;
     private static final int PAYLOAD = 1200;
+
+    /** The type of service of every other flow; {@code ip} reads it as hexadecimal. */
+    private static final String LOW_DELAY = "10";
 
     @RegisterExtension final Lab lab = Lab.vxlan();
 
@@ -50,6 +55,11 @@ class MultipathIT {
         host.ip("rule del pref 7");
         host.ip("rule add pref 7 ipproto udp sport 47000-61000 table 7");
         awaitUsed(true, true);
+        host.ip("rule del pref 7");
+        awaitUsed(true, false);
+        host.ip("route add 192.0.2.2 tos " + LOW_DELAY + " via " + Lab.address(1, 2));
+        awaitUsed(true, true);
+        assertTrue(one.get("/status/dataplane").contains("to 192.0.2.2: a route with tos"));
     }
 
     private static void route(Host host, int own, int other) {
@@ -86,6 +96,7 @@ class MultipathIT {
         InetAddress target = InetAddress.ofLiteral(right.ip());
         try (DatagramSocket socket = new DatagramSocket()) {
             for (int port = 1; port <= FLOWS; port++) {
+                socket.setTrafficClass(port % 2 * Integer.parseInt(LOW_DELAY, 16));
                 socket.send(new DatagramPacket(new byte[PAYLOAD], PAYLOAD, target, port));
             }
         }

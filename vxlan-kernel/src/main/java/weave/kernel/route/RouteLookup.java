@@ -65,6 +65,12 @@ public final class RouteLookup {
         return this;
     }
 
+    /** For a packet with this DSCP. */
+    public RouteLookup withDscp(int dscp) {
+        Rtmsg.rtm_tos(request.memory(), body, dscp << 2);
+        return this;
+    }
+
     /** Requests the table that had the route. IPv4 otherwise always reports the main table. */
     public RouteLookup withTable() {
         return destination instanceof Inet4Address ? withFlag(RTM_F_LOOKUP_TABLE) : this;

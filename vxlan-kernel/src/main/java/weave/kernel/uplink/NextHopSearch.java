@@ -18,19 +18,22 @@ import weave.kernel.link.LinkAddress;
 import weave.kernel.link.Links;
 import weave.kernel.link.Neighbour;
 import weave.kernel.link.Neighbours;
+import weave.kernel.route.Fib;
 import weave.linux.LinuxException;
 
 /**
  * Finds out by which next hops of one link destinations are reached, from what the kernel knows at
  * the moment. It leaves out the destinations whose next hop the kernel does not know yet, that it
- * reaches by another link, or whose packets it encapsulates or encrypts: the kernel has to send to
- * those. Works in the network namespace of the thread that makes it. Used by one thread.
+ * reaches by another link or by a route for each flow, or whose packets it encapsulates or
+ * encrypts: the kernel has to send to those. Works in the network namespace of the thread that
+ * makes it. Used by one thread.
  */
 public final class NextHopSearch implements AutoCloseable {
     private final int linkIndex;
     private final InetAddress onlySource;
     private final Links links = new Links();
     private final UplinkResolver resolver = new UplinkResolver();
+    private final DscpRoutes dscpRoutes = new DscpRoutes();
     private final Neighbours neighbours = new Neighbours();
     private final Addresses addresses = new Addresses();
 
@@ -60,8 +63,14 @@ public final class NextHopSearch implements AutoCloseable {
             }
         }
         List<NextHop> hops = new ArrayList<>();
+        Map<Integer, Boolean> hasRules = new HashMap<>();
         for (InetAddress destination : destinations) {
+            if (hasRules.computeIfAbsent(
+                    Fib.family(destination), resolver::hasRulesByPortsOrDscp)) {
+                continue;
+            }
             pathTo(destination, link)
+                    .filter(_ -> !hasSeveralRoutes(destination))
                     .flatMap(path -> hop(path, destination, macs))
                     .ifPresent(hops::add);
         }
@@ -107,6 +116,11 @@ public final class NextHopSearch implements AutoCloseable {
                 .toList();
     }
 
+    /** Has the next search look for routes with {@code tos} again. */
+    void dscpRoutesChanged() {
+        dscpRoutes.invalidate();
+    }
+
     private Optional<Link> usableLink() {
         return links.byIndex(linkIndex)
                 .filter(link -> link.isUp() && link.hasCarrier() && link.mac() != 0);
@@ -121,6 +135,11 @@ public final class NextHopSearch implements AutoCloseable {
             // kernel.
             return Optional.empty();
         }
+    }
+
+    private boolean hasSeveralRoutes(InetAddress destination) {
+        return resolver.isMultipath(destination)
+                || dscpRoutes.leadTo(destination, Optional.empty(), resolver);
     }
 
     private Optional<NextHop> hop(

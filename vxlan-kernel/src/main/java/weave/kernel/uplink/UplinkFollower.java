@@ -6,6 +6,7 @@ import static weave.linux.netlink.RtnetlinkConstants.RTM_NEWLINK;
 import static weave.linux.netlink.RtnetlinkConstants.RTM_NEWNEIGH;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV4_IFADDR;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV4_ROUTE;
+import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV4_RULE;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV6_IFADDR;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV6_ROUTE;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_LINK;
@@ -106,6 +107,7 @@ public final class UplinkFollower implements AutoCloseable {
         events.join(RTNLGRP_NEIGH);
         events.join(RTNLGRP_IPV4_IFADDR);
         events.join(RTNLGRP_IPV4_ROUTE);
+        events.join(RTNLGRP_IPV4_RULE);
         events.join(RTNLGRP_IPV6_IFADDR);
         events.join(RTNLGRP_IPV6_ROUTE);
         thread = Thread.ofPlatform().daemon().name("weave-uplink-follower").unstarted(this::run);
@@ -176,15 +178,21 @@ public final class UplinkFollower implements AutoCloseable {
         long lostBefore = events.lost();
         boolean matters = false;
         boolean isWatched = false;
+        boolean isByDscp = false;
         try {
             List<NetlinkMessage> messages = events.receive();
             while (!messages.isEmpty()) {
                 matters |= messages.stream().anyMatch(this::matters);
                 isWatched |= messages.stream().anyMatch(this::isOfWatchedLink);
+                isByDscp |= messages.stream().anyMatch(DscpRoutes::mayChangeBy);
                 messages = events.receive();
             }
         } catch (MalformedMessageException unreadable) {
             matters = true;
+            isByDscp = true;
+        }
+        if (isByDscp || events.lost() != lostBefore) {
+            search.dscpRoutesChanged();
         }
         if (isWatched) {
             listener.watchedLinkChanged();

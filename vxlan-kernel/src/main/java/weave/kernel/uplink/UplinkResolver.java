@@ -2,7 +2,9 @@ package weave.kernel.uplink;
 
 import static weave.linux.netlink.RtnetlinkConstants.RTN_UNICAST;
 import static weave.linux.netlink.RtnetlinkConstants.RT_TABLE_MAIN;
+import static weave.linux.route.FibRuleConstants.FRA_DPORT_RANGE;
 import static weave.linux.route.FibRuleConstants.FRA_DSCP;
+import static weave.linux.route.FibRuleConstants.FRA_IP_PROTO;
 import static weave.linux.route.FibRuleConstants.FRA_SPORT_RANGE;
 import static weave.linux.socket.SocketConstants.AF_INET;
 import static weave.linux.socket.SocketConstants.AF_INET6;
@@ -11,6 +13,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import weave.core.frame.Ipv4;
@@ -70,13 +73,36 @@ public final class UplinkResolver implements AutoCloseable {
      * in a tunnel. It costs a dump of the rules.
      */
     public boolean hasRulesByFlow() {
-        return fib.rules(AF_INET).anyMatch(UplinkResolver::selectsByFlow);
+        return hasRules(AF_INET, Set.of(FRA_SPORT_RANGE, FRA_DSCP));
     }
 
-    private static boolean selectsByFlow(NetlinkMessage rule) {
+    /** The same in either family, for a sender to several destination ports. */
+    boolean hasRulesByPortsOrDscp(int family) {
+        return hasRules(family, Set.of(FRA_SPORT_RANGE, FRA_DPORT_RANGE, FRA_IP_PROTO, FRA_DSCP));
+    }
+
+    /** Whether the route to a destination has several live next hops. */
+    boolean isMultipath(InetAddress destination) {
+        return entry(destination, Optional.empty(), 0).stream()
+                        .flatMap(route -> fib.nextHops(route).stream())
+                        .filter(hop -> !hop.isDead())
+                        .count()
+                > 1;
+    }
+
+    /** The table's entry for a packet with this DSCP. */
+    Optional<FibEntry> entry(InetAddress destination, Optional<InetAddress> source, int dscp) {
+        return fib.lookUp(new RouteLookup(destination, source).withDscp(dscp).forEntry());
+    }
+
+    private boolean hasRules(int family, Set<Integer> selectors) {
+        return fib.rules(family).anyMatch(rule -> selectsBy(rule, selectors));
+    }
+
+    private static boolean selectsBy(NetlinkMessage rule, Set<Integer> selectors) {
         AttributeReader attributes = rule.attributes(Rtmsg.SIZE);
         while (attributes.next()) {
-            if (attributes.type() == FRA_SPORT_RANGE || attributes.type() == FRA_DSCP) {
+            if (selectors.contains(attributes.type())) {
                 return true;
             }
         }

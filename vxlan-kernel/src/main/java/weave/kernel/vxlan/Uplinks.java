@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import weave.core.udp.UdpAddress;
 import weave.kernel.link.Link;
 import weave.kernel.uplink.DeviceGraph;
+import weave.kernel.uplink.DscpRoutes;
 import weave.kernel.uplink.UplinkPath;
 import weave.kernel.uplink.UplinkResolver;
 import weave.kernel.vxlan.device.Devices;
@@ -35,7 +36,6 @@ import weave.linux.LinuxException;
 final class Uplinks implements AutoCloseable {
     private static final int NO_PORT = 0;
     private static final String LOOK_UP = "look up routes to neighbours";
-    private static final String BY_FLOW = "ECMP or a routing rule chooses a route for each flow";
 
     private final VxlanConfig config;
     private final Devices devices;
@@ -43,6 +43,7 @@ final class Uplinks implements AutoCloseable {
     private final PeerEntries peers;
     private final Refusals refusals;
     private final UplinkResolver resolver = new UplinkResolver();
+    private final DscpRoutes dscpRoutes = new DscpRoutes();
 
     /** A neighbour as the router has told it to us. */
     private record Target(InetAddress ip, InetAddress localIp, int udpPort, boolean encrypted) {}
@@ -61,7 +62,7 @@ final class Uplinks implements AutoCloseable {
     /** The links for direct routing, by neighbour. */
     private final Map<Long, NeighbourLink> onLink = new ConcurrentHashMap<>();
 
-    /** The addresses of the neighbours whose frames must pass the IP stack for {@link #BY_FLOW}. */
+    /** A status line for each neighbour to which the IP stack chooses a route for each flow. */
     private final Map<Long, String> routedByFlow = new ConcurrentHashMap<>();
 
     /** Not followed while there is no neighbour. */
@@ -174,6 +175,11 @@ final class Uplinks implements AutoCloseable {
         targets.keySet().forEach(this::serve);
     }
 
+    /** Has the next look search for routes with {@code tos} again. May be called on any thread. */
+    void dscpRoutesChanged() {
+        dscpRoutes.invalidate();
+    }
+
     private boolean isServed(int index) {
         return devices.links().byIndex(index).filter(devices::isUplink).isPresent();
     }
@@ -214,11 +220,11 @@ final class Uplinks implements AutoCloseable {
     private void serve(long peer, Target target) {
         List<UplinkPath> paths = findPaths(peer, target);
         // The entry has one next hop, so only the IP stack can choose one for each flow.
-        boolean isByFlow = paths.size() > 1 || hasRulesByFlow;
+        Optional<String> byFlow = whyByFlow(target, paths);
         Optional<UplinkPath> path =
                 paths.stream()
                         .findFirst()
-                        .filter(found -> !isByFlow && isEthernet(found.link()))
+                        .filter(found -> byFlow.isEmpty() && isEthernet(found.link()))
                         .filter(found -> leads(found, target));
         if (path.isPresent() && mayLead(target)) {
             lead(peer, way(target, path.get()), path.get().link().name());
@@ -226,12 +232,25 @@ final class Uplinks implements AutoCloseable {
             lead(peer, DirectWay.NONE, "");
         }
         paths.stream().map(UplinkPath::link).filter(Uplinks::isEthernet).forEach(this::steer);
-        if (isByFlow) {
-            routedByFlow.put(peer, target.ip.getHostAddress());
-            onLink.put(peer, NeighbourLink.none(BY_FLOW));
+        if (byFlow.isPresent()) {
+            routedByFlow.put(
+                    peer, "by the IP stack to " + target.ip.getHostAddress() + ": " + byFlow.get());
+            onLink.put(peer, NeighbourLink.none(byFlow.get()));
         } else {
             onLink.put(peer, path.map(one -> qualify(target, one)).orElse(NeighbourLink.NO_ROUTE));
         }
+    }
+
+    private Optional<String> whyByFlow(Target target, List<UplinkPath> paths) {
+        if (paths.size() > 1) {
+            return Optional.of("the route has several next hops (ECMP)");
+        }
+        if (hasRulesByFlow) {
+            return Optional.of("an ip rule selects by source port or DSCP");
+        }
+        return dscpRoutes.leadTo(target.ip, source(target), resolver)
+                ? Optional.of("a route with tos selects by DSCP")
+                : Optional.empty();
     }
 
     /** Direct routing skips the IP stack as {@code DirectSending} does, and has no outer header. */
@@ -327,10 +346,7 @@ final class Uplinks implements AutoCloseable {
                         .distinct()
                         .sorted()
                         .map(name -> "from containers straight to " + name);
-        Stream<String> byFlow =
-                routedByFlow.values().stream()
-                        .sorted()
-                        .map(ip -> "by the IP stack to " + ip + ": " + BY_FLOW);
+        Stream<String> byFlow = routedByFlow.values().stream().sorted();
         return Stream.of(from, to, byFlow).flatMap(lines -> lines).toList();
     }
 

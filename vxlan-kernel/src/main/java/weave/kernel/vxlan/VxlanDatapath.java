@@ -237,7 +237,8 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         follower =
                 new BridgeFollower(
                         new BridgeEvents(
-                                tasks, bridgePorts, this::lookAtLinks, this::routesChanged));
+                                tasks, bridgePorts, this::lookAtLinks, this::routesChanged),
+                        uplinks::dscpRoutesChanged);
         follower.start();
         bridgePorts.look();
         renewLease();

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.udp.NextHops;
 import weave.core.udp.NextHops.NextHop;
 import weave.core.udp.UdpAddress;
@@ -116,6 +118,23 @@ class UplinkFollowerTest {
 
         host.ip("route add prohibit fd77::/64");
         await(() -> to(far).equals(NOWHERE) && hops.size() == 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "route %s 10.77.0.0/24 nexthop via 10.9.0.2 nexthop via 10.9.0.3",
+                "route %s 10.77.0.0/24 tos 0x10 via 10.9.0.3",
+                "rule %s pref 7 ipproto udp sport 40000-50000 table 7",
+                "rule %s pref 7 ipproto udp dport 6784 table 7",
+            })
+    void shouldLeaveADestinationToTheKernelWhenItsRouteDiffersByFlow(String command) {
+        host.ip("neigh add 10.9.0.3 lladdr 02:00:00:00:00:03 dev eth0");
+        host.ip(command.formatted("add"));
+        await(() -> to(BEHIND).equals(NOWHERE));
+
+        host.ip(command.formatted("del"));
+        await(() -> hops.size() == 2);
     }
 
     @Test

@@ -30,6 +30,7 @@ import weave.kernel.netlink.MalformedMessageException;
 import weave.kernel.netlink.NetlinkListener;
 import weave.kernel.netlink.NetlinkMessage;
 import weave.kernel.netlink.NetlinkWait;
+import weave.kernel.uplink.DscpRoutes;
 import weave.linux.LinuxException;
 import weave.linux.netlink.TcConstants;
 import weave.linux.netlink.Tcmsg;
@@ -68,10 +69,19 @@ public final class BridgeFollower implements AutoCloseable {
     private final NetlinkListener events = new NetlinkListener(NETLINK_ROUTE);
     private final NetlinkWait waiting = new NetlinkWait(events);
     private final Listener listener;
+    private final Runnable onDscpRoutes;
     private final Thread thread;
 
     public BridgeFollower(Listener listener) {
+        this(listener, () -> {});
+    }
+
+    /**
+     * @param onDscpRoutes runs before the listener is told, if {@link DscpRoutes} may have changed
+     */
+    public BridgeFollower(Listener listener, Runnable onDscpRoutes) {
         this.listener = listener;
+        this.onDscpRoutes = onDscpRoutes;
         events.join(RTNLGRP_LINK);
         events.join(RTNLGRP_TC);
         events.join(RTNLGRP_IPV4_IFADDR);
@@ -105,14 +115,22 @@ public final class BridgeFollower implements AutoCloseable {
                 messages = events.receive();
             }
         } catch (MalformedMessageException e) {
-            listener.lostSomething();
+            tellLoss();
         }
         if (events.lost() != lostBefore) {
-            listener.lostSomething();
+            tellLoss();
         }
     }
 
+    private void tellLoss() {
+        onDscpRoutes.run();
+        listener.lostSomething();
+    }
+
     private void tell(NetlinkMessage message) {
+        if (DscpRoutes.mayChangeBy(message)) {
+            onDscpRoutes.run();
+        }
         switch (message.type()) {
             case RTM_NEWLINK, RTM_DELLINK -> listener.linksChanged();
             case RTM_NEWROUTE,
