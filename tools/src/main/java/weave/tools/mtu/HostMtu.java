@@ -3,7 +3,6 @@ package weave.tools.mtu;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +18,7 @@ import weave.core.overlay.OverlayException;
 import weave.core.overlay.OverlayListener;
 import weave.core.overlay.OverlayRequest;
 import weave.core.peer.PeerName;
+import weave.gossip.mesh.AddressText;
 import weave.gossip.store.StateStore;
 import weave.kernel.link.Link;
 import weave.tools.daemon.config.NodeConfig;
@@ -125,11 +125,10 @@ public final class HostMtu {
         HostSnapshot host = state.snapshot();
         record = record.with(meshMtu(fixed, nowNanos), widestNeighbour(host));
         if (record.mesh() != 0) {
-            return automatic(
-                    record.mesh(),
-                    "as on present or recent peers with Weave Net or an older weaved");
+            return automatic(record.mesh(), meshReason(fixed));
         }
-        Optional<UplinkMtu> uplink = UplinkMtu.towards(knownHosts(), host, config.bridge());
+        Optional<UplinkMtu> uplink =
+                UplinkMtu.widest(UplinkMtu.towards(knownHosts(), host, config.bridge()).values());
         if (uplink.isEmpty() && record.neighbour().isEmpty()) {
             uplink = UplinkMtu.ofDefaultRoute(host, config.bridge());
         }
@@ -137,6 +136,20 @@ public final class HostMtu {
         return uplink.map(one ->
                         automatic(one.containerMtu(), "from " + one.name() + " " + one.mtu()))
                 .orElseGet(() -> automatic(unchanged, "no uplink found"));
+    }
+
+    private String meshReason(Map<PeerName, Integer> fixed) {
+        return fixed.entrySet().stream()
+                .min(
+                        Comparator.comparing((Map.Entry<PeerName, Integer> one) ->
+                                        one.getValue() != record.mesh())
+                                .thenComparing(one -> one.getKey().toString()))
+                .map(Map.Entry::getKey)
+                .map(peer -> "as on peer " + peer + ", which runs Weave Net or an older weaved")
+                .orElse(
+                        "as on a former peer with Weave Net or an older weaved, kept for "
+                                + MESH_MTU_HOLD.toMinutes()
+                                + " minutes after it left");
     }
 
     private static MtuReport automatic(int bytes, String reason) {
@@ -167,14 +180,11 @@ public final class HostMtu {
 
     /** The next start uses it until its own neighbours have connected. */
     private Optional<InetAddress> widestNeighbour(HostSnapshot host) {
-        Map<InetAddress, Integer> mtus = new HashMap<>();
-        for (InetAddress address : neighbours.values()) {
-            UplinkMtu.towards(List.of(address), host, config.bridge())
-                    .ifPresent(uplink -> mtus.put(address, uplink.containerMtu()));
-        }
-        return mtus.keySet().stream()
+        Map<InetAddress, UplinkMtu> uplinks =
+                UplinkMtu.towards(neighbours.values(), host, config.bridge());
+        return uplinks.keySet().stream()
                 .max(
-                        Comparator.<InetAddress>comparingInt(mtus::get)
+                        Comparator.<InetAddress>comparingInt(one -> uplinks.get(one).containerMtu())
                                 .thenComparing(one -> record.neighbour().equals(Optional.of(one))))
                 .or(record::neighbour);
     }
@@ -184,8 +194,8 @@ public final class HostMtu {
                 Stream.concat(record.neighbour().stream(), earlierNeighbour.stream()).toList();
         return known.isEmpty()
                 ? config.peers().stream()
-                        .map(peer -> peer.replaceFirst("^([0-9.]+|\\[.*]):[0-9]+$", "$1"))
-                        .flatMap(peer -> MtuRecord.address(peer).stream())
+                        .map(peer -> AddressText.withoutBrackets(AddressText.hostOf(peer)))
+                        .flatMap(peer -> Stream.ofNullable(AddressText.literal(peer)))
                         .toList()
                 : known;
     }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.fastdp.FastMtu;
+import weave.gossip.mesh.AddressText;
 import weave.gossip.store.StateStore;
 
 /**
@@ -37,7 +38,9 @@ record MtuRecord(int applied, Set<Integer> former, int mesh, Optional<InetAddres
                 sizes(text, "applied").findFirst().orElse(0),
                 sizes(text, "former").collect(Collectors.toSet()),
                 sizes(text, "mesh").findFirst().orElse(0),
-                values(text, "neighbour").flatMap(one -> address(one).stream()).findFirst());
+                values(text, "neighbour")
+                        .flatMap(one -> Stream.ofNullable(AddressText.literal(one)))
+                        .findFirst());
     }
 
     private static Stream<String> values(String text, String word) {
@@ -51,15 +54,6 @@ record MtuRecord(int applied, Set<Integer> former, int mesh, Optional<InetAddres
                 .filter(value -> value.matches("[0-9]{1,5}"))
                 .map(Integer::valueOf)
                 .filter(size -> size >= FastMtu.MIN && size <= FastMtu.MAX);
-    }
-
-    /** Empty for a host name. */
-    static Optional<InetAddress> address(String text) {
-        try {
-            return Optional.of(InetAddress.ofLiteral(text));
-        } catch (IllegalArgumentException _) {
-            return Optional.empty();
-        }
     }
 
     /** A full disk delays the write, and must not delay the change. */

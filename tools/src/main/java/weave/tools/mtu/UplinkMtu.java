@@ -4,7 +4,9 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import weave.core.fastdp.FastMtu;
@@ -30,24 +32,27 @@ public record UplinkMtu(String name, int mtu, boolean isIpv6) {
         return FastMtu.automatic(mtu, isIpv6);
     }
 
-    /**
-     * The widest of the uplinks to these hosts, because the narrower paths get limits of their own.
-     * Of several next hops to one host, the narrowest counts.
-     */
-    public static Optional<UplinkMtu> towards(
+    /** The uplink to each host that has one. Of several next hops, the narrowest counts. */
+    public static Map<InetAddress, UplinkMtu> towards(
             Collection<InetAddress> hosts, HostSnapshot host, String bridge) {
         DeviceGraph devices = DeviceGraph.of(host.links());
+        Map<InetAddress, UplinkMtu> uplinks = new LinkedHashMap<>();
         try (UplinkResolver resolver = new UplinkResolver()) {
-            return hosts.stream()
-                    .flatMap(address ->
-                            pathsTo(address, resolver, devices).stream()
-                                    .map(UplinkPath::link)
-                                    .filter(link -> mayBeUplink(link, bridge))
-                                    .map(link -> of(link, address instanceof Inet6Address))
-                                    .min(BY_MTU)
-                                    .stream())
-                    .max(BY_MTU);
+            for (InetAddress address : hosts) {
+                pathsTo(address, resolver, devices).stream()
+                        .map(UplinkPath::link)
+                        .filter(link -> mayBeUplink(link, bridge))
+                        .map(link -> of(link, address instanceof Inet6Address))
+                        .min(BY_MTU)
+                        .ifPresent(uplink -> uplinks.put(address, uplink));
+            }
         }
+        return uplinks;
+    }
+
+    /** The one that decides, because the narrower paths get limits of their own. */
+    public static Optional<UplinkMtu> widest(Collection<UplinkMtu> uplinks) {
+        return uplinks.stream().max(BY_MTU);
     }
 
     private static List<UplinkPath> pathsTo(
@@ -65,7 +70,7 @@ public record UplinkMtu(String name, int mtu, boolean isIpv6) {
         // Documentation addresses: only a default route leads there, and a lookup needs no dump.
         return Stream.of("198.51.100.255", "2001:db8:ffff:ffff::")
                 .map(far -> towards(List.of(InetAddress.ofLiteral(far)), host, bridge))
-                .flatMap(Optional::stream)
+                .flatMap(found -> found.values().stream())
                 .findFirst()
                 .or(() -> candidates(host, bridge).stream().min(BY_MTU));
     }

@@ -1,15 +1,11 @@
 package weave.tools.cli.check;
 
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import weave.core.fastdp.FastMtu;
 import weave.kernel.link.Link;
-import weave.kernel.uplink.DeviceGraph;
-import weave.kernel.uplink.UplinkPath;
-import weave.kernel.uplink.UplinkResolver;
 import weave.linux.LinuxException;
 import weave.tools.host.monitor.HostSnapshot;
 import weave.tools.host.monitor.HostState;
@@ -35,11 +31,14 @@ record MtuChecks(
     List<CheckLine> of(String bridge) {
         try {
             HostSnapshot host = HostState.KERNEL.snapshot();
-            List<UplinkMtu> used = toNeighbours(host);
+            List<UplinkMtu> used =
+                    UplinkMtu.towards(neighbours, host, bridge).values().stream()
+                            .distinct()
+                            .toList();
             int containerMtu = host.link(bridge).map(Link::mtu).orElse(FastMtu.DEFAULT);
             List<UplinkMtu> uplinks = used.isEmpty() ? UplinkMtu.candidates(host, bridge) : used;
             List<CheckLine> lines = new ArrayList<>(lines(uplinks, containerMtu));
-            UplinkMtu.towards(neighbours, host, bridge)
+            UplinkMtu.widest(used)
                     .or(() -> UplinkMtu.ofDefaultRoute(host, bridge))
                     .flatMap(uplink -> gain(uplink, containerMtu))
                     .ifPresent(lines::add);
@@ -47,24 +46,6 @@ record MtuChecks(
         } catch (LinuxException refused) {
             return List.of(CheckLine.warn(SUBJECT, refused.getMessage(), "run weave as root"));
         }
-    }
-
-    private List<UplinkMtu> toNeighbours(HostSnapshot host) {
-        DeviceGraph devices = DeviceGraph.of(host.links());
-        try (UplinkResolver resolver = new UplinkResolver()) {
-            return neighbours.stream()
-                    .flatMap(address -> uplink(resolver, devices, address).stream())
-                    .distinct()
-                    .toList();
-        }
-    }
-
-    private static Optional<UplinkMtu> uplink(
-            UplinkResolver resolver, DeviceGraph devices, InetAddress address) {
-        return resolver.path(address, Optional.empty(), devices)
-                .map(UplinkPath::link)
-                .map(link ->
-                        new UplinkMtu(link.name(), link.mtu(), address instanceof Inet6Address));
     }
 
     Optional<CheckLine> gain(UplinkMtu uplink, int containerMtu) {
