@@ -37,6 +37,9 @@ class SafeguardedClusterIT {
         for (int node : List.of(1, 2, 3)) {
             String rules = cluster.onNode(node, "iptables -t mangle -S");
             assertTrue(rules.contains("-A FORWARD -j WEAVE-PEERS"), rules);
+            String bridge = cluster.onNode(node, "ip link show weave");
+            assertTrue(
+                    bridge.contains(Family.primary().choose(" mtu 1398 ", " mtu 1378 ")), bridge);
         }
     }
 

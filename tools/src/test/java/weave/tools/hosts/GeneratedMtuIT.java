@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Privileged;
 import weave.testkit.Seed;
 import weave.testkit.Soak;
+import weave.tools.hosts.MtuChecker.Variant;
 
 /** The {@link MtuChecker} on each datapath. */
 @Privileged
@@ -16,14 +17,14 @@ class GeneratedMtuIT {
 
     @RegisterExtension final Lab lab = new Lab();
 
-    private void check(int rounds, boolean withReleased, String flags) throws Exception {
+    private void check(int rounds, Variant variant, String flags) throws Exception {
         long seed = Seed.next(GeneratedMtuIT.class);
-        MtuChecker.check(lab, seed, rounds, withReleased, flags.split(" "));
+        MtuChecker.check(lab, seed, rounds, variant, flags.split(" "));
     }
 
     @Test
     void shouldCarryEverythingInTheKernelWhenMtusChange() throws Exception {
-        check(2, false, "--datapath=vxlan");
+        check(2, Variant.USUAL, "--datapath=vxlan");
     }
 
     @Soak
@@ -31,11 +32,19 @@ class GeneratedMtuIT {
     @ValueSource(
             strings = {
                 "--datapath=vxlan --no-bypass",
+                "--datapath=xdp --uplink=uplink",
                 "--datapath=sleeve",
                 "--datapath=sleeve --password=unbreakable"
             })
     void shouldCarryEverythingWhenMtusChangeOnOtherPaths(String flags) throws Exception {
-        check(ROUNDS, false, flags);
+        check(ROUNDS, Variant.USUAL, flags);
+    }
+
+    @Soak
+    @ParameterizedTest
+    @ValueSource(strings = {"--datapath=vxlan", "--datapath=sleeve"})
+    void shouldCarryEverythingWhenMtusChangeOverIpv6(String flags) throws Exception {
+        check(ROUNDS, Variant.IPV6_UNDERLAY, flags);
     }
 
     @Soak
@@ -44,6 +53,6 @@ class GeneratedMtuIT {
     @ParameterizedTest
     @ValueSource(strings = {"--datapath=vxlan", "--datapath=sleeve"})
     void shouldKeepTheMeshsMtuWhenOneHostRunsTheRelease(String flags) throws Exception {
-        check(ROUNDS, true, flags);
+        check(ROUNDS, Variant.WITH_RELEASE, flags);
     }
 }

@@ -6,6 +6,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.InKernelLab;
 import weave.testkit.Seed;
 import weave.testkit.Soak;
+import weave.tools.hosts.MtuChecker.Variant;
 
 /** The {@link MtuChecker} with ESP and Open vSwitch. */
 @Soak
@@ -16,6 +17,7 @@ class GeneratedMtuKernelIT {
     @ParameterizedTest
     @ValueSource(strings = {"--datapath=vxlan --password=unbreakable", "--datapath=odp"})
     void shouldCarryEverythingInTheKernelWhenMtusChange(String flags) throws Exception {
-        MtuChecker.check(lab, Seed.next(GeneratedMtuKernelIT.class), 2, false, flags.split(" "));
+        MtuChecker.check(
+                lab, Seed.next(GeneratedMtuKernelIT.class), 2, Variant.USUAL, flags.split(" "));
     }
 }

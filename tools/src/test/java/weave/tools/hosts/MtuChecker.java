@@ -17,11 +17,22 @@ final class MtuChecker {
     private static final int VXLAN = 50;
     private static final int ESP = 34;
 
+    private static final int IPV6_EXTRA = 20;
+
     private final Lab lab;
+    private final Variant variant;
     private final Random random;
     private final RoutedUnderlay underlay;
     private final List<Site> sites = new ArrayList<>();
     private final List<String> flags;
+
+    /** What sets a mesh apart, besides its flags. */
+    enum Variant {
+        USUAL,
+        IPV6_UNDERLAY,
+        /** A fourth host runs the release, with its default MTU. */
+        WITH_RELEASE
+    }
 
     private static final class Site {
         Host host;
@@ -29,26 +40,25 @@ final class MtuChecker {
         int uplink;
         int path = RoutedUnderlay.JUMBO;
         boolean isReleased;
+        boolean hasBeenNarrow;
 
         int narrowest() {
             return Math.min(uplink, path);
         }
     }
 
-    private MtuChecker(Lab lab, long seed, List<String> flags) {
+    private MtuChecker(Lab lab, long seed, Variant variant, List<String> flags) {
+        this.variant = variant;
         this.lab = lab;
         this.flags = flags;
         random = new Random(seed);
-        underlay = new RoutedUnderlay(lab);
+        underlay = new RoutedUnderlay(lab, variant == Variant.IPV6_UNDERLAY);
     }
 
-    /**
-     * @param withReleased whether a fourth host runs the release, with its default MTU
-     */
-    static void check(Lab lab, long seed, int rounds, boolean withReleased, String... flags)
+    static void check(Lab lab, long seed, int rounds, Variant variant, String... flags)
             throws Exception {
-        MtuChecker checker = new MtuChecker(lab, seed, List.of(flags));
-        for (int i = 0; i < (withReleased ? 4 : 3); i++) {
+        MtuChecker checker = new MtuChecker(lab, seed, variant, List.of(flags));
+        for (int i = 0; i < (variant == Variant.WITH_RELEASE ? 4 : 3); i++) {
             checker.addHost(i == 3);
         }
         checker.awaitLimits();
@@ -98,6 +108,7 @@ final class MtuChecker {
         for (Site site : sites) {
             site.uplink = anyMtu(site);
             site.path = random.nextBoolean() ? RoutedUnderlay.JUMBO : anyMtu(site);
+            site.hasBeenNarrow |= site.narrowest() < Lab.ETHERNET_MTU;
             underlay.setMtus(site.host, site.uplink, site.path);
             text.append("; uplink " + site.uplink + ", path " + site.path);
         }
@@ -116,7 +127,7 @@ final class MtuChecker {
     private int mtuOf(Site site) {
         return sites.stream().anyMatch(one -> one.isReleased)
                 ? Lab.CONTAINER_MTU
-                : Math.max(MIN, site.uplink - ENCRYPTED_SLEEVE);
+                : Math.max(MIN, site.uplink - ENCRYPTED_SLEEVE - outerExtra());
     }
 
     private void awaitLimits() {
@@ -131,7 +142,7 @@ final class MtuChecker {
         int path = carried(Math.min(site.narrowest(), other.narrowest()));
         int limit = Math.min(path, Math.min(mtuOf(site), mtuOf(other)));
         boolean hasRelease = site.isReleased || other.isReleased;
-        if (flags.contains("--datapath=sleeve")) {
+        if (usesSleeve()) {
             site.host.awaitConnection("established", "sleeve " + peer, Host.SOON);
         } else if (hasRelease && limit < Lab.CONTAINER_MTU) {
             site.host.awaitConnection("established", peer, Host.SOON);
@@ -142,17 +153,25 @@ final class MtuChecker {
         }
     }
 
+    private boolean usesSleeve() {
+        return flags.contains("--datapath=sleeve") || flags.contains("--datapath=xdp");
+    }
+
     private int carried(int pathMtu) {
         boolean isEncrypted = flags.stream().anyMatch(flag -> flag.startsWith("--password"));
         // ESP pads to four bytes.
-        return isEncrypted ? (pathMtu & ~3) - VXLAN - ESP : pathMtu - VXLAN;
+        return (isEncrypted ? (pathMtu & ~3) - ESP : pathMtu) - VXLAN - outerExtra();
+    }
+
+    private int outerExtra() {
+        return variant == Variant.IPV6_UNDERLAY ? IPV6_EXTRA : 0;
     }
 
     private void sendNewTraffic() throws Exception {
         for (Site site : sites) {
             for (Site other : sites) {
-                boolean isNarrow = Math.min(site.narrowest(), other.narrowest()) < Lab.ETHERNET_MTU;
-                if (other != site && !(site.isReleased && isNarrow)) {
+                // The release keeps a low limit until long datagrams flow, and drops these.
+                if (other != site && !(site.isReleased && other.hasBeenNarrow)) {
                     send(site, other);
                 }
             }
@@ -171,6 +190,11 @@ final class MtuChecker {
             }
         }
         String address = random.nextBoolean() ? other.box.ip() : other.box.ipv6();
+        // Status shows no limit that could be awaited for sleeve or the release.
+        if (!usesSleeve() && !site.isReleased && !other.isReleased) {
+            MtuTraffic.assertClamped(from, to, address);
+            return;
+        }
         try (SteadyStream stream = MtuTraffic.stream(from, to, address)) {
             MtuTraffic.awaitProgress(stream);
         }

@@ -206,6 +206,13 @@ class PathLimitsIT {
         Container own = lab.container(one, 1300);
         Container machine = lab.container(one);
         machine.namespace().ip("tuntap add tap0 mode tap");
+        CniRuntime runtime = new CniRuntime(one);
+        Box pod = new Box(lab, "pod");
+        runtime.add(pod).orFail();
+        // Its own MTU equals the host's, so only the daemon's record tells it from the other pod.
+        Box pinned = new Box(lab, "pinned");
+        String configuration = CniRuntime.CONFIGURATION.replace("}", ",\"mtu\":1376}");
+        runtime.call("weave-net", "ADD", pinned, configuration).orFail();
         assertTrue(one.weave("check").stdout().contains("MTU from 1376 to 8898"));
 
         one.terminate();
@@ -215,7 +222,9 @@ class PathLimitsIT {
         assertFalse(one.weave("check").stdout().contains("--mtu"));
         underlay.setMtus(one, 1460, JUMBO);
         MtuTraffic.awaitMtu(plain.namespace(), "ethwe", 1358);
+        MtuTraffic.awaitMtu(pod.namespace(), "eth0", 1358);
         MtuTraffic.awaitMtu(one.namespace(), "weave", 1358);
+        assertTrue(pinned.namespace().ip("link show eth0").contains(" mtu 1376 "));
         MtuTraffic.awaitMtu(lab.attached(one).namespace(), "ethwe", 1358);
 
         // The first step of a rollback.

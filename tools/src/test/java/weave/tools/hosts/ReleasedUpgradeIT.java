@@ -1,6 +1,7 @@
 package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -17,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -111,6 +113,30 @@ class ReleasedUpgradeIT {
         } finally {
             closeListeners();
         }
+    }
+
+    @Test
+    @Tag("later")
+    void shouldChangeNoMtuWhenUpgradedOrBesideAReleasedPeer() {
+        released = Host.releasedWeaved();
+        host = lab.host("host").by(released);
+        peer = lab.host("peer").by(released);
+        lab.network(RoutedUnderlay.JUMBO, host, peer);
+        peer.start();
+        host.start(peer.address());
+        Container local = lab.attached(host);
+        Container remote = lab.attached(peer);
+
+        for (String flag : List.of("--no-discovery", "--mtu=auto")) {
+            host.terminate();
+            host.by(CURRENT).start(flag, peer.address());
+            host.awaitConnection("established", "fastdp .*mtu=1376$", Host.SOON);
+            MtuTraffic.awaitMtu(local.namespace(), "ethwe", Lab.CONTAINER_MTU);
+            MtuTraffic.awaitMtu(lab.attached(host).namespace(), "ethwe", Lab.CONTAINER_MTU);
+            local.awaitReaches(remote, Host.SOON);
+        }
+        String status = host.get("/status/dataplane");
+        assertTrue(status.contains("1376 (auto, as on peer " + peer.peerName()), status);
     }
 
     private void makeHosts() {
