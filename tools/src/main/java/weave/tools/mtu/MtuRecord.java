@@ -69,7 +69,7 @@ record MtuRecord(int applied, Set<Integer> former, int mesh, Optional<InetAddres
         if (mesh != 0) {
             text.append("mesh " + mesh + "\n");
         }
-        neighbour.ifPresent(ip -> text.append("neighbour " + ip.getHostAddress() + "\n"));
+        neighbour.ifPresent(ip -> text.append("neighbour " + AddressText.of(ip) + "\n"));
         return text.toString();
     }
 
