@@ -28,9 +28,10 @@ public final class Ipv6 {
     /** Next header: options for every hop. */
     public static final int HOP_BY_HOP = 0;
 
-    /** Next header: options for the destination. */
+    /** Next header: ICMPv6. */
     public static final int ICMPV6 = 58;
 
+    /** Next header: options for the destination. */
     public static final int DESTINATION_OPTIONS = 60;
 
     private Ipv6() {}

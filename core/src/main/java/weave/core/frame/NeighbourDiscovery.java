@@ -30,10 +30,9 @@ public final class NeighbourDiscovery {
     private static final int OPTION_OFFSET = 78;
     private static final int MAC_OFFSET = 80;
     private static final int ICMP_LENGTH = FRAME_LENGTH - TYPE_OFFSET;
-    private static final int ICMPV6 = 58;
 
     /** The payload length, the next header, and the hop limit 255. */
-    private static final int FORM = ICMP_LENGTH << 16 | ICMPV6 << 8 | 255;
+    private static final int FORM = ICMP_LENGTH << 16 | Ipv6.ICMPV6 << 8 | 255;
 
     // Types with the code 0, and options with their length.
     private static final int SOLICITATION = 0x8700;
@@ -110,7 +109,7 @@ public final class NeighbourDiscovery {
     }
 
     private static int checksum(DirectBuffer frame, int offset) {
-        int sum = Checksum.pseudoHeaderIpv6(frame, offset + Ethernet.HEADER_LENGTH, ICMPV6);
+        int sum = Checksum.pseudoHeaderIpv6(frame, offset + Ethernet.HEADER_LENGTH, Ipv6.ICMPV6);
         sum = Checksum.add(sum, Checksum.sum(frame, offset + TYPE_OFFSET, ICMP_LENGTH));
         return Checksum.complement(Checksum.add(sum, ICMP_LENGTH));
     }

@@ -17,6 +17,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import weave.core.frame.TrafficClass;
 import weave.kernel.netlink.NetlinkMessage;
 import weave.kernel.netlink.NetlinkSocket;
 import weave.kernel.netlink.RequestWriter;
@@ -67,7 +68,7 @@ public final class RouteLookup {
 
     /** For a packet with this DSCP. */
     public RouteLookup withDscp(int dscp) {
-        Rtmsg.rtm_tos(request.memory(), body, dscp << 2);
+        Rtmsg.rtm_tos(request.memory(), body, dscp << TrafficClass.DSCP_SHIFT);
         return this;
     }
 

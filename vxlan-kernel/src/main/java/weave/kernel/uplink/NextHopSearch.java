@@ -116,7 +116,7 @@ public final class NextHopSearch implements AutoCloseable {
                 .toList();
     }
 
-    /** Has the next search look for routes with {@code tos} again. */
+    /** Invalidates the cached {@link DscpRoutes}. */
     void dscpRoutesChanged() {
         dscpRoutes.invalidate();
     }

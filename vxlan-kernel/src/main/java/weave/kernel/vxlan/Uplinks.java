@@ -175,7 +175,7 @@ final class Uplinks implements AutoCloseable {
         targets.keySet().forEach(this::serve);
     }
 
-    /** Has the next look search for routes with {@code tos} again. May be called on any thread. */
+    /** Invalidates the cached {@link DscpRoutes}. May be called on any thread. */
     void dscpRoutesChanged() {
         dscpRoutes.invalidate();
     }

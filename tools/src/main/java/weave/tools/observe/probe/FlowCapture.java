@@ -3,15 +3,12 @@ package weave.tools.observe.probe;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static weave.linux.bpf.BpfConstants.BPF_PROG_TYPE_SOCKET_FILTER;
-import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_load_bytes;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
-import static weave.linux.bpf.Register.R3;
-import static weave.linux.bpf.Register.R4;
 import static weave.linux.bpf.Register.R6;
 import static weave.linux.bpf.Register.R7;
 
@@ -23,6 +20,7 @@ import weave.kernel.link.Namespace;
 import weave.linux.LinuxException;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfProgram;
+import weave.linux.bpf.Location;
 import weave.linux.bpf.SkBuff;
 import weave.linux.call.CallState;
 import weave.linux.call.Datagrams;
@@ -122,12 +120,8 @@ final class FlowCapture implements AutoCloseable {
 
     /** Copies bytes from the packet's offset in R7 to the stack. */
     private static void loadHeader(BpfAssembler asm, int length) {
-        asm.mov(R1, R6)
-                .mov(R2, R7)
-                .mov(R3, R10)
-                .add(R3, HEADER)
-                .mov(R4, length)
-                .call(BPF_FUNC_skb_load_bytes)
+        asm.mov(R2, R7)
+                .loadPacketBytes(R6, new Location(R10, HEADER, length))
                 .jumpIf(R0, NOT_EQUAL, 0, "ignore");
     }
 

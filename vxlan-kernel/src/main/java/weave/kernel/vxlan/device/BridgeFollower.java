@@ -77,7 +77,8 @@ public final class BridgeFollower implements AutoCloseable {
     }
 
     /**
-     * @param onDscpRoutes runs before the listener is told, if {@link DscpRoutes} may have changed
+     * @param onDscpRoutes runs before the listener is notified, if {@link DscpRoutes} may have
+     *     changed
      */
     public BridgeFollower(Listener listener, Runnable onDscpRoutes) {
         this.listener = listener;
@@ -115,14 +116,14 @@ public final class BridgeFollower implements AutoCloseable {
                 messages = events.receive();
             }
         } catch (MalformedMessageException e) {
-            tellLoss();
+            reportLoss();
         }
         if (events.lost() != lostBefore) {
-            tellLoss();
+            reportLoss();
         }
     }
 
-    private void tellLoss() {
+    private void reportLoss() {
         onDscpRoutes.run();
         listener.lostSomething();
     }

@@ -39,7 +39,7 @@ final class ProbeCode {
     static void recognise(DatapathWriter out, int offset, String other) {
         out.asm
                 .mov(R2, offset)
-                .loadPacketBytes(R6, out.probe.slice(0, ProbeFrame.HEADER_LENGTH))
+                .loadPacketBytes(R6, out.probe)
                 .jumpIf(R0, NOT_EQUAL, 0, other)
                 .load(R1, out.probe.slice(0, Long.BYTES))
                 .load(R2, out.probe.slice(Long.BYTES, Long.BYTES))

@@ -101,7 +101,7 @@ final class TaggedEcn {
     /** Copies four bytes at offset R8 to the stack, and loads the EtherType into R1. */
     private void loadType() {
         asm.mov(R2, R8)
-                .loadPacketBytes(R6, copy.slice(0, Integer.BYTES))
+                .loadPacketBytes(R6, copy)
                 .jumpIf(R0, NOT_EQUAL, 0, done)
                 .load(R1, copy.slice(0, Short.BYTES));
     }
