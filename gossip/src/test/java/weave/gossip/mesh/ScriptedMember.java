@@ -20,6 +20,7 @@ import weave.core.peer.PeerName;
 import weave.gossip.crypto.KeyPair;
 import weave.gossip.handshake.Authenticator;
 import weave.gossip.handshake.Transcript;
+import weave.gossip.join.JoinRequest;
 import weave.gossip.join.MemberProof;
 import weave.gossip.join.MembershipMessage;
 import weave.gossip.membership.Credential;
@@ -43,6 +44,9 @@ final class ScriptedMember implements WireListener, Transport.DialHandler, Authe
 
     /** The header and the flag come before the X25519 key. */
     private static final int KEY_AT = 8;
+
+    private static final List<String> BASE64_FEATURES =
+            List.of(MemberProof.FEATURE, JoinRequest.FEATURE, "WeavedMlKem768");
 
     PeerName name = TestPeer.nameOf(99);
     byte[] secret;
@@ -151,9 +155,7 @@ final class ScriptedMember implements WireListener, Transport.DialHandler, Authe
     public void examine(Map<String, String> theirs, int index, Optional<Transcript> hashes) {
         remote = theirs;
         transcript = hashes.orElse(null);
-        heard.append(theirs);
-        String proof = theirs.getOrDefault(MemberProof.FEATURE, "");
-        heard.append(new String(Base64.getDecoder().decode(proof), ISO_8859_1));
+        theirs.forEach((feature, value) -> heard.append(feature).append(decoded(feature, value)));
     }
 
     @Override
@@ -197,6 +199,13 @@ final class ScriptedMember implements WireListener, Transport.DialHandler, Authe
     @Override
     public void closed(String reason) {
         isClosed = true;
+    }
+
+    /** A kilobyte of random bytes in Base64 spells a nickname once in 150,000 handshakes. */
+    private static String decoded(String feature, String value) {
+        return BASE64_FEATURES.contains(feature)
+                ? new String(Base64.getDecoder().decode(value), ISO_8859_1)
+                : value;
     }
 
     private void prepare(boolean dialler) {
