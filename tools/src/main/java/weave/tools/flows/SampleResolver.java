@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import weave.core.frame.Ipv6;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Protocol;
 import weave.core.policy.Service;
@@ -16,7 +17,6 @@ import weave.tools.flows.model.FlowEnd;
 /** Turns the ports and addresses of an interval's samples into workloads, hosts and services. */
 final class SampleResolver {
     private static final int ICMP = 1;
-    private static final int ICMPV6 = 58;
     private static final AddressPrefix LINK_LOCAL = AddressPrefix.parse("fe80::/10").orElseThrow();
 
     private final EndTracker ends;
@@ -222,6 +222,8 @@ final class SampleResolver {
         return Protocol.of(number)
                 .map(Protocol::name)
                 .orElseGet(() ->
-                        number == ICMP || number == ICMPV6 ? "ICMP" : Integer.toString(number));
+                        number == ICMP || number == Ipv6.ICMPV6
+                                ? "ICMP"
+                                : Integer.toString(number));
     }
 }

@@ -21,7 +21,6 @@ public final class NeighbourAdvertisement {
     private static final long ALL_NODES_MAC = 0x3333_0000_0001L;
     private static final InetAddress ALL_NODES = InetAddress.ofLiteral("ff02::1");
     private static final int VERSION = 6 << 28;
-    private static final int ICMPV6 = 58;
     private static final int HOP_LIMIT = 255;
     private static final int TYPE = 136;
     private static final int ROUTER = 1 << 31;
@@ -52,7 +51,7 @@ public final class NeighbourAdvertisement {
         frame.put(ArpAnnouncement.octets(ALL_NODES_MAC)).put(ArpAnnouncement.octets(mac));
         frame.putShort((short) Ethernet.TYPE_IPV6);
         frame.putInt(VERSION).putShort((short) MESSAGE_LENGTH);
-        frame.put((byte) ICMPV6).put((byte) HOP_LIMIT);
+        frame.put((byte) Ipv6.ICMPV6).put((byte) HOP_LIMIT);
         frame.put(address.getAddress()).put(ALL_NODES.getAddress());
         frame.put((byte) TYPE)
                 .put((byte) 0)
@@ -61,7 +60,7 @@ public final class NeighbourAdvertisement {
         frame.put(address.getAddress()).putShort(TARGET_MAC).put(ArpAnnouncement.octets(mac));
 
         UnsafeBuffer bytes = new UnsafeBuffer(frame.array());
-        int sum = Checksum.pseudoHeaderIpv6(bytes, Ethernet.HEADER_LENGTH, ICMPV6);
+        int sum = Checksum.pseudoHeaderIpv6(bytes, Ethernet.HEADER_LENGTH, Ipv6.ICMPV6);
         sum = Checksum.add(sum, MESSAGE_LENGTH);
         sum = Checksum.add(sum, Checksum.sum(bytes, MESSAGE_OFFSET, MESSAGE_LENGTH));
         return frame.putShort(CHECKSUM_OFFSET, (short) Checksum.complement(sum)).array();

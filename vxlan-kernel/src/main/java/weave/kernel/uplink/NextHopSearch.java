@@ -18,7 +18,6 @@ import weave.kernel.link.LinkAddress;
 import weave.kernel.link.Links;
 import weave.kernel.link.Neighbour;
 import weave.kernel.link.Neighbours;
-import weave.kernel.route.Fib;
 import weave.linux.LinuxException;
 
 /**
@@ -33,7 +32,7 @@ public final class NextHopSearch implements AutoCloseable {
     private final InetAddress onlySource;
     private final Links links = new Links();
     private final UplinkResolver resolver = new UplinkResolver();
-    private final DscpRoutes dscpRoutes = new DscpRoutes();
+    private final FlowRoutes flowRoutes = FlowRoutes.toSeveralPorts();
     private final Neighbours neighbours = new Neighbours();
     private final Addresses addresses = new Addresses();
 
@@ -63,12 +62,7 @@ public final class NextHopSearch implements AutoCloseable {
             }
         }
         List<NextHop> hops = new ArrayList<>();
-        Map<Integer, Boolean> hasRules = new HashMap<>();
         for (InetAddress destination : destinations) {
-            if (hasRules.computeIfAbsent(
-                    Fib.family(destination), resolver::hasRulesByPortsOrDscp)) {
-                continue;
-            }
             pathTo(destination, link)
                     .filter(_ -> !hasSeveralRoutes(destination))
                     .flatMap(path -> hop(path, destination, macs))
@@ -116,9 +110,9 @@ public final class NextHopSearch implements AutoCloseable {
                 .toList();
     }
 
-    /** Invalidates the cached {@link DscpRoutes}. */
-    void dscpRoutesChanged() {
-        dscpRoutes.invalidate();
+    /** Invalidates the cached {@link FlowRoutes}. */
+    void flowRoutesChanged() {
+        flowRoutes.invalidate();
     }
 
     private Optional<Link> usableLink() {
@@ -138,8 +132,8 @@ public final class NextHopSearch implements AutoCloseable {
     }
 
     private boolean hasSeveralRoutes(InetAddress destination) {
-        return resolver.isMultipath(destination)
-                || dscpRoutes.leadTo(destination, Optional.empty(), resolver);
+        boolean isMultipath = resolver.isMultipath(destination);
+        return flowRoutes.cause(destination, Optional.empty(), isMultipath, resolver).isPresent();
     }
 
     private Optional<NextHop> hop(

@@ -9,6 +9,7 @@ import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV4_ROUTE;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV4_RULE;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV6_IFADDR;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV6_ROUTE;
+import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_IPV6_RULE;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_LINK;
 import static weave.linux.netlink.RtnetlinkConstants.RTNLGRP_NEIGH;
 
@@ -110,6 +111,7 @@ public final class UplinkFollower implements AutoCloseable {
         events.join(RTNLGRP_IPV4_RULE);
         events.join(RTNLGRP_IPV6_IFADDR);
         events.join(RTNLGRP_IPV6_ROUTE);
+        events.join(RTNLGRP_IPV6_RULE);
         thread = Thread.ofPlatform().daemon().name("weave-uplink-follower").unstarted(this::run);
     }
 
@@ -178,21 +180,21 @@ public final class UplinkFollower implements AutoCloseable {
         long lostBefore = events.lost();
         boolean matters = false;
         boolean isWatched = false;
-        boolean isByDscp = false;
+        boolean isByFlow = false;
         try {
             List<NetlinkMessage> messages = events.receive();
             while (!messages.isEmpty()) {
                 matters |= messages.stream().anyMatch(this::matters);
                 isWatched |= messages.stream().anyMatch(this::isOfWatchedLink);
-                isByDscp |= messages.stream().anyMatch(DscpRoutes::mayChangeBy);
+                isByFlow |= messages.stream().anyMatch(FlowRoutes::mayChangeBy);
                 messages = events.receive();
             }
         } catch (MalformedMessageException unreadable) {
             matters = true;
-            isByDscp = true;
+            isByFlow = true;
         }
-        if (isByDscp || events.lost() != lostBefore) {
-            search.dscpRoutesChanged();
+        if (isByFlow || events.lost() != lostBefore) {
+            search.flowRoutesChanged();
         }
         if (isWatched) {
             listener.watchedLinkChanged();

@@ -2,10 +2,6 @@ package weave.kernel.uplink;
 
 import static weave.linux.netlink.RtnetlinkConstants.RTN_UNICAST;
 import static weave.linux.netlink.RtnetlinkConstants.RT_TABLE_MAIN;
-import static weave.linux.route.FibRuleConstants.FRA_DPORT_RANGE;
-import static weave.linux.route.FibRuleConstants.FRA_DSCP;
-import static weave.linux.route.FibRuleConstants.FRA_IP_PROTO;
-import static weave.linux.route.FibRuleConstants.FRA_SPORT_RANGE;
 import static weave.linux.socket.SocketConstants.AF_INET;
 import static weave.linux.socket.SocketConstants.AF_INET6;
 
@@ -68,19 +64,6 @@ public final class UplinkResolver implements AutoCloseable {
                 devices);
     }
 
-    /**
-     * Whether an IPv4 routing rule selects by source port or DSCP, which differ between the flows
-     * in a tunnel. It costs a dump of the rules.
-     */
-    public boolean hasRulesByFlow() {
-        return hasRules(AF_INET, Set.of(FRA_SPORT_RANGE, FRA_DSCP));
-    }
-
-    /** The same in either family, for a sender to several destination ports. */
-    boolean hasRulesByPortsOrDscp(int family) {
-        return hasRules(family, Set.of(FRA_SPORT_RANGE, FRA_DPORT_RANGE, FRA_IP_PROTO, FRA_DSCP));
-    }
-
     /** Whether the route to a destination has several live next hops. */
     boolean isMultipath(InetAddress destination) {
         return entry(destination, Optional.empty(), 0).stream()
@@ -95,7 +78,8 @@ public final class UplinkResolver implements AutoCloseable {
         return fib.lookUp(new RouteLookup(destination, source).withDscp(dscp).forEntry());
     }
 
-    private boolean hasRules(int family, Set<Integer> selectors) {
+    /** Whether a routing rule has one of these attributes, or a {@code tos}. It costs a dump. */
+    boolean hasRules(int family, Set<Integer> selectors) {
         return fib.rules(family).anyMatch(rule -> selectsBy(rule, selectors));
     }
 

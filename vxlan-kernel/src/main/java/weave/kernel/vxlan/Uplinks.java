@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import weave.core.udp.UdpAddress;
 import weave.kernel.link.Link;
 import weave.kernel.uplink.DeviceGraph;
-import weave.kernel.uplink.DscpRoutes;
+import weave.kernel.uplink.FlowRoutes;
 import weave.kernel.uplink.UplinkPath;
 import weave.kernel.uplink.UplinkResolver;
 import weave.kernel.vxlan.device.Devices;
@@ -43,7 +43,7 @@ final class Uplinks implements AutoCloseable {
     private final PeerEntries peers;
     private final Refusals refusals;
     private final UplinkResolver resolver = new UplinkResolver();
-    private final DscpRoutes dscpRoutes = new DscpRoutes();
+    private final FlowRoutes flowRoutes = FlowRoutes.toOnePort();
 
     /** A neighbour as the router has told it to us. */
     private record Target(InetAddress ip, InetAddress localIp, int udpPort, boolean encrypted) {}
@@ -64,9 +64,6 @@ final class Uplinks implements AutoCloseable {
 
     /** A status line for each neighbour to which the IP stack chooses a route for each flow. */
     private final Map<Long, String> routedByFlow = new ConcurrentHashMap<>();
-
-    /** Not followed while there is no neighbour. */
-    private boolean hasRulesByFlow;
 
     /** Whether the kernel has taken the program and there is a plain device to steer to. */
     private boolean isPrepared;
@@ -131,7 +128,7 @@ final class Uplinks implements AutoCloseable {
     void neighbour(long peer, InetAddress ip, InetAddress localIp, int udpPort, boolean encrypted) {
         Target target = new Target(ip, localIp, udpPort, encrypted);
         Target before = targets.put(peer, target);
-        if (targets.size() == 1 || isEncrypted(target) || isEncrypted(before)) {
+        if (isEncrypted(target) || isEncrypted(before)) {
             // Other neighbours at the same address may not, or may again, be sent to directly.
             lookAtRoutes();
         } else {
@@ -168,16 +165,12 @@ final class Uplinks implements AutoCloseable {
 
     /** Looks up the routes to all neighbours again. */
     void lookAtRoutes() {
-        if (!targets.isEmpty()) {
-            refusals.attempt(
-                    "read routing rules", () -> hasRulesByFlow = resolver.hasRulesByFlow());
-        }
         targets.keySet().forEach(this::serve);
     }
 
-    /** Invalidates the cached {@link DscpRoutes}. May be called on any thread. */
-    void dscpRoutesChanged() {
-        dscpRoutes.invalidate();
+    /** Invalidates the cached {@link FlowRoutes}. May be called on any thread. */
+    void flowRoutesChanged() {
+        flowRoutes.invalidate();
     }
 
     private boolean isServed(int index) {
@@ -220,7 +213,8 @@ final class Uplinks implements AutoCloseable {
     private void serve(long peer, Target target) {
         List<UplinkPath> paths = findPaths(peer, target);
         // The entry has one next hop, so only the IP stack can choose one for each flow.
-        Optional<String> byFlow = whyByFlow(target, paths);
+        Optional<String> byFlow =
+                flowRoutes.cause(target.ip, source(target), paths.size() > 1, resolver);
         Optional<UplinkPath> path =
                 paths.stream()
                         .findFirst()
@@ -239,18 +233,6 @@ final class Uplinks implements AutoCloseable {
         } else {
             onLink.put(peer, path.map(one -> qualify(target, one)).orElse(NeighbourLink.NO_ROUTE));
         }
-    }
-
-    private Optional<String> whyByFlow(Target target, List<UplinkPath> paths) {
-        if (paths.size() > 1) {
-            return Optional.of("the route has several next hops (ECMP)");
-        }
-        if (hasRulesByFlow) {
-            return Optional.of("an ip rule selects by source port or DSCP");
-        }
-        return dscpRoutes.leadTo(target.ip, source(target), resolver)
-                ? Optional.of("a route with tos selects by DSCP")
-                : Optional.empty();
     }
 
     /** Direct routing skips the IP stack as {@code DirectSending} does, and has no outer header. */

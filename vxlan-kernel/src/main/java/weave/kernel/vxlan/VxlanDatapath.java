@@ -238,7 +238,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
                 new BridgeFollower(
                         new BridgeEvents(
                                 tasks, bridgePorts, this::lookAtLinks, this::routesChanged),
-                        uplinks::dscpRoutesChanged);
+                        uplinks::flowRoutesChanged);
         follower.start();
         bridgePorts.look();
         renewLease();

@@ -1,6 +1,7 @@
 package weave.tools.firewalls.verdict;
 
 import java.net.InetAddress;
+import weave.core.frame.Ipv6;
 import weave.tools.host.firewall.IpFamily;
 
 /**
@@ -24,7 +25,7 @@ public record Packet(
         boolean hasReversePath) {
     public static final int TCP = 6;
     public static final int UDP = 17;
-    public static final int ICMPV6 = 58;
+    public static final int ICMPV6 = Ipv6.ICMPV6;
 
     /** A packet for the host itself. */
     public static Packet toHost(

@@ -2,6 +2,7 @@ package weave.tools.host.routing;
 
 import java.net.InetAddress;
 import java.util.Optional;
+import weave.core.frame.Ipv6;
 import weave.gossip.ipam.Cidr;
 import weave.kernel.link.Link;
 
@@ -24,11 +25,10 @@ public record RouteQuery(
     public static final int UDP = 17;
 
     private static final int ICMP = 1;
-    private static final int ICMPV6 = 58;
 
     /** An ICMP packet that the host sends. */
     public static RouteQuery to(InetAddress destination) {
-        int icmp = Cidr.ofOne(destination).isIpv4() ? ICMP : ICMPV6;
+        int icmp = Cidr.ofOne(destination).isIpv4() ? ICMP : Ipv6.ICMPV6;
         return new RouteQuery(Optional.empty(), destination, Optional.empty(), icmp, 0, 0, 0);
     }
 

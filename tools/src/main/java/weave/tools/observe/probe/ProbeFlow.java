@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import weave.core.frame.Ipv6;
 import weave.gossip.ipam.Cidr;
 
 /**
@@ -22,7 +23,7 @@ public record ProbeFlow(
         int firstSourcePort) {
     static final int SOURCE_PORTS = 64;
     static final int IPPROTO_ICMP = 1;
-    static final int IPPROTO_ICMPV6 = 58;
+    static final int IPPROTO_ICMPV6 = Ipv6.ICMPV6;
     static final int IPV4_PROTOCOL = 9;
     static final int IPV6_NEXT_HEADER = 6;
     static final int IPV6_LENGTH = 40;

@@ -32,7 +32,7 @@ final class PacketParser {
     static final int IGMP = 2;
     static final int TCP = Ipv4.PROTOCOL_TCP;
     static final int UDP = Ipv4.PROTOCOL_UDP;
-    static final int ICMPV6 = 58;
+    static final int ICMPV6 = Ipv6.ICMPV6;
     static final int SCTP = 132;
 
     /** A packet class: not IP, or truncated. */

@@ -30,7 +30,7 @@ import weave.kernel.netlink.MalformedMessageException;
 import weave.kernel.netlink.NetlinkListener;
 import weave.kernel.netlink.NetlinkMessage;
 import weave.kernel.netlink.NetlinkWait;
-import weave.kernel.uplink.DscpRoutes;
+import weave.kernel.uplink.FlowRoutes;
 import weave.linux.LinuxException;
 import weave.linux.netlink.TcConstants;
 import weave.linux.netlink.Tcmsg;
@@ -69,7 +69,7 @@ public final class BridgeFollower implements AutoCloseable {
     private final NetlinkListener events = new NetlinkListener(NETLINK_ROUTE);
     private final NetlinkWait waiting = new NetlinkWait(events);
     private final Listener listener;
-    private final Runnable onDscpRoutes;
+    private final Runnable onFlowRoutes;
     private final Thread thread;
 
     public BridgeFollower(Listener listener) {
@@ -77,12 +77,12 @@ public final class BridgeFollower implements AutoCloseable {
     }
 
     /**
-     * @param onDscpRoutes runs before the listener is notified, if {@link DscpRoutes} may have
+     * @param onFlowRoutes runs before the listener is notified, if {@link FlowRoutes} may have
      *     changed
      */
-    public BridgeFollower(Listener listener, Runnable onDscpRoutes) {
+    public BridgeFollower(Listener listener, Runnable onFlowRoutes) {
         this.listener = listener;
-        this.onDscpRoutes = onDscpRoutes;
+        this.onFlowRoutes = onFlowRoutes;
         events.join(RTNLGRP_LINK);
         events.join(RTNLGRP_TC);
         events.join(RTNLGRP_IPV4_IFADDR);
@@ -124,13 +124,13 @@ public final class BridgeFollower implements AutoCloseable {
     }
 
     private void reportLoss() {
-        onDscpRoutes.run();
+        onFlowRoutes.run();
         listener.lostSomething();
     }
 
     private void tell(NetlinkMessage message) {
-        if (DscpRoutes.mayChangeBy(message)) {
-            onDscpRoutes.run();
+        if (FlowRoutes.mayChangeBy(message)) {
+            onFlowRoutes.run();
         }
         switch (message.type()) {
             case RTM_NEWLINK, RTM_DELLINK -> listener.linksChanged();
