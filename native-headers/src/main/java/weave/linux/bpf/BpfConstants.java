@@ -43,6 +43,9 @@ public final class BpfConstants {
     /** Flag of a map: memory for elements is taken only when they come. */
     public static final int BPF_F_NO_PREALLOC = 1;
 
+    /** Flag of an array: its values can be mapped with {@code mmap(2)}. Linux 5.5. */
+    public static final int BPF_F_MMAPABLE = 1 << 10;
+
     /** Flag of a program: may read and write words at any address. */
     public static final int BPF_F_ANY_ALIGNMENT = 2;
 

@@ -19,6 +19,8 @@ public final class XfrmConstants {
     public static final int XFRMA_MARK = 21;
     public static final int XFRMA_SRCADDR = 13;
     public static final int XFRMA_REPLAY_ESN_VAL = 23;
+    public static final int XFRMA_SET_MARK = 29;
+    public static final int XFRMA_SET_MARK_MASK = 30;
     public static final int XFRM_MODE_TRANSPORT = 0;
     public static final int XFRM_POLICY_OUT = 1;
     public static final int XFRM_POLICY_ALLOW = 0;

@@ -6,6 +6,8 @@ import static weave.linux.socket.SocketConstants.IPPROTO_UDP;
 import static weave.linux.xfrm.XfrmConstants.XFRMA_ALG_AEAD;
 import static weave.linux.xfrm.XfrmConstants.XFRMA_MARK;
 import static weave.linux.xfrm.XfrmConstants.XFRMA_REPLAY_ESN_VAL;
+import static weave.linux.xfrm.XfrmConstants.XFRMA_SET_MARK;
+import static weave.linux.xfrm.XfrmConstants.XFRMA_SET_MARK_MASK;
 import static weave.linux.xfrm.XfrmConstants.XFRMA_SRCADDR;
 import static weave.linux.xfrm.XfrmConstants.XFRMA_TMPL;
 import static weave.linux.xfrm.XfrmConstants.XFRM_AE_RVAL;
@@ -69,16 +71,30 @@ final class Requests {
     }
 
     static RequestWriter add(SecurityAssociation association, byte[] key) {
-        return associate(XFRM_MSG_NEWSA, association, key);
+        RequestWriter request = new RequestWriter(XFRM_MSG_NEWSA, 0).secret();
+        associate(request, association, key);
+        return request;
     }
 
-    static RequestWriter update(SecurityAssociation association, byte[] key) {
-        return associate(XFRM_MSG_UPDSA, association, key);
+    /**
+     * ESP does not authenticate the outer source address, so the selector refuses any but the
+     * association's.
+     */
+    static RequestWriter update(SecurityAssociation association, byte[] key, int mark) {
+        RequestWriter request = new RequestWriter(XFRM_MSG_UPDSA, 0).secret();
+        long selector = associate(request, association, key) + XfrmUsersaInfo.SEL_OFFSET;
+        select(request.memory(), selector, association.source(), association.destination());
+        request.putInt(XFRMA_SET_MARK, mark);
+        request.putInt(XFRMA_SET_MARK_MASK, mark);
+        return request;
     }
 
-    /** The request is marked as secret, so that the key in it is overwritten once it is sent. */
-    private static RequestWriter associate(int type, SecurityAssociation association, byte[] key) {
-        RequestWriter request = new RequestWriter(type, 0).secret();
+    /**
+     * @param request marked as secret, so that the key in it is overwritten once it is sent
+     * @return the offset of the {@link XfrmUsersaInfo}
+     */
+    private static long associate(
+            RequestWriter request, SecurityAssociation association, byte[] key) {
         MemorySegment memory = request.memory();
         long info = request.body(XfrmUsersaInfo.SIZE);
         describe(memory, info, association);
@@ -88,7 +104,7 @@ final class Requests {
         long replay = request.putStructure(XFRMA_REPLAY_ESN_VAL, XfrmReplayStateEsn.SIZE);
         XfrmReplayStateEsn.bmp_len(memory, replay, REPLAY_WINDOW / Integer.SIZE);
         XfrmReplayStateEsn.replay_window(memory, replay, REPLAY_WINDOW);
-        return request;
+        return info;
     }
 
     static RequestWriter delete(SecurityAssociation association) {
@@ -122,7 +138,7 @@ final class Requests {
         RequestWriter request = new RequestWriter(XFRM_MSG_UPDPOLICY, 0);
         MemorySegment memory = request.memory();
         long info = request.body(XfrmUserpolicyInfo.SIZE);
-        select(memory, info + XfrmUserpolicyInfo.SEL_OFFSET, policy);
+        select(memory, info + XfrmUserpolicyInfo.SEL_OFFSET, policy.source(), policy.destination());
         setNoLimits(memory, info + XfrmUserpolicyInfo.LFT_OFFSET);
         XfrmUserpolicyInfo.dir(memory, info, XFRM_POLICY_OUT);
         XfrmUserpolicyInfo.action(memory, info, XFRM_POLICY_ALLOW);
@@ -159,7 +175,7 @@ final class Requests {
         RequestWriter request = new RequestWriter(type, 0);
         MemorySegment memory = request.memory();
         long id = request.body(XfrmUserpolicyId.SIZE);
-        select(memory, id + XfrmUserpolicyId.SEL_OFFSET, policy);
+        select(memory, id + XfrmUserpolicyId.SEL_OFFSET, policy.source(), policy.destination());
         XfrmUserpolicyId.dir(memory, id, XFRM_POLICY_OUT);
         putMark(request, policy.mark());
         return request;
@@ -183,11 +199,12 @@ final class Requests {
         XfrmUsersaId.proto(memory, id, IPPROTO_ESP);
     }
 
-    private static void select(MemorySegment memory, long selector, SecurityPolicy policy) {
-        XfrmAddress.put(memory, selector + XfrmSelector.DADDR_OFFSET, policy.destination());
-        XfrmAddress.put(memory, selector + XfrmSelector.SADDR_OFFSET, policy.source());
-        XfrmSelector.family(memory, selector, XfrmAddress.family(policy.destination()));
-        int hostBits = policy.destination().getAddress().length * Byte.SIZE;
+    private static void select(
+            MemorySegment memory, long selector, InetAddress source, InetAddress destination) {
+        XfrmAddress.put(memory, selector + XfrmSelector.DADDR_OFFSET, destination);
+        XfrmAddress.put(memory, selector + XfrmSelector.SADDR_OFFSET, source);
+        XfrmSelector.family(memory, selector, XfrmAddress.family(destination));
+        int hostBits = destination.getAddress().length * Byte.SIZE;
         XfrmSelector.prefixlen_d(memory, selector, hostBits);
         XfrmSelector.prefixlen_s(memory, selector, hostBits);
         XfrmSelector.proto(memory, selector, IPPROTO_UDP);

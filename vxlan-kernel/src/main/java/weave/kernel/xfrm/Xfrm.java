@@ -68,12 +68,14 @@ public final class Xfrm implements AutoCloseable {
     }
 
     /**
-     * Turns a reserved SPI into an association.
+     * Turns a reserved SPI into an inbound association for UDP.
      *
      * @param key {@link SecurityAssociation#KEY_LENGTH} bytes, not kept
+     * @param mark the bits that it sets in each packet's mark. A netfilter rule cannot, if the
+     *     module {@code esp4_offload} or {@code esp6_offload} decrypts during GRO
      */
-    public void update(SecurityAssociation association, byte[] key) {
-        socket.request("set " + association, Requests.update(association, key));
+    public void update(SecurityAssociation association, byte[] key, int mark) {
+        socket.request("set " + association, Requests.update(association, key, mark));
     }
 
     /** Removes an association. Returns false if there is none. */

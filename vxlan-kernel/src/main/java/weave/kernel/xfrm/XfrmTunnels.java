@@ -177,7 +177,7 @@ public final class XfrmTunnels implements EspKernel {
         try {
             spi = xfrm.allocateSpi(path.remoteIp(), path.localIp(), requestId);
             tunnel.inbound.add(spi);
-            xfrm.update(inbound(path, spi), key);
+            xfrm.update(inbound(path, spi), key, EspKernel.MARK);
             setRules(family(path));
             receives = true;
             return spi;

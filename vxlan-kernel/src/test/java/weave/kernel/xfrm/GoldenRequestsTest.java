@@ -37,7 +37,7 @@ class GoldenRequestsTest {
         Map<String, String> ours = new TreeMap<>();
         put(ours, "allocate", Requests.allocateSpi(FROM, TO, REQUEST_ID));
         put(ours, "add", Requests.add(ASSOCIATION, key));
-        put(ours, "update", Requests.update(ASSOCIATION, key));
+        put(ours, "update", Requests.update(ASSOCIATION, key, 0x20000));
         put(ours, "delete", Requests.delete(ASSOCIATION));
         put(ours, "policy-replace", Requests.replace(POLICY));
         put(ours, "policy-delete", Requests.delete(POLICY));

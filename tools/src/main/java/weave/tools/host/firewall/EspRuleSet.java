@@ -20,7 +20,7 @@ import weave.kernel.xfrm.EspRules.Flow;
  *   mangle  OUTPUT  WEAVE-IPSEC-OUT       drops VXLAN for an encrypted peer unless the datapath
  *                                         has marked it: any local user can send UDP
  *   filter  OUTPUT                        drops what is marked and yet not encrypted
- *   mangle  INPUT   WEAVE-IPSEC-IN        marks what came in ESP, which it keeps when decrypted
+ *   mangle  INPUT   WEAVE-IPSEC-IN        marks ESP, for adopted associations that set no mark
  *   filter  INPUT   WEAVE-IPSEC-IN        drops VXLAN of theirs that is not marked,
  *                                         and any that is marked but was not decrypted
  * </pre>

@@ -22,8 +22,8 @@ import weave.linux.bpf.SkBuff;
 
 /**
  * The BPF code by which a host with a password accepts VXLAN only from its neighbours: decrypted,
- * or unencrypted where that was agreed. It needs no firewall rule to drop the rest. Without the
- * rules that mark ESP packets, nothing counts as decrypted.
+ * or unencrypted where that was agreed. It needs no firewall rule to drop the rest: a packet counts
+ * as decrypted only with the mark that its security association sets.
  *
  * <p>Writes nothing without a password. Expects the context in R6, and changes R0 to R5.
  */
