@@ -18,6 +18,7 @@ history-1            -                -                soak_history 1
 history-2            -                -                soak_history 2
 boundary-hosts       -                -                soak_tagged soak&boundary
 boundary-kernel      -                -                soak_kernel process --tests weave.tools.hosts.BoundaryKernelIT
+boundary-bulk        -                -                soak_kernel process --tests weave.tools.hosts.BoundaryBulkIT
 boundary-odp         -                -                soak_kernel process --tests weave.tools.hosts.BoundaryOdpIT
 equivalence-cluster  -                Co               soak_tagged soak&equivalence&!families
 equivalence-load     Co               E                soak_tagged soak&equivalence&!families

@@ -19,6 +19,9 @@ module weave.core {
             weave.tools,
             weave.bench,
             weave.vxlankernel;
+    exports weave.core.bulk to
+            weave.tools,
+            weave.vxlankernel;
     exports weave.core.conductor to
             weave.tools,
             weave.bench;

@@ -21,6 +21,7 @@ final class DefaultsGoals {
     static final List<String> FLAGS =
             List.of(
                     "--mtu=auto",
+                    "--encrypted-datapath=auto",
                     "--http-read-only",
                     "--refuse-container-peers",
                     "--min-protocol-version=2",

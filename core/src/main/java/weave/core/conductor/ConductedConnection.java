@@ -65,6 +65,9 @@ final class ConductedConnection
     /** {@code null} unless the neighbour exchanges counts. */
     private CountExchange counts;
 
+    /** Receives the echo replies while bulk flows use sleeve; otherwise {@code null}. */
+    private Runnable bulkEcho;
+
     private Optional<ConductedLanes> lanes = Optional.empty();
     private long specialsReceived;
     private boolean isCarrying;
@@ -222,11 +225,37 @@ final class ConductedConnection
         if (delivery != null) {
             delivery.carry(carries, nowNanos);
         }
-        allowLanes();
+        updateLanes();
     }
 
-    private void allowLanes() {
-        lanes.ifPresent(own -> own.allow(isCarrying && tunnelCheck == null, System.nanoTime()));
+    /** Why flows that ESP carries with this limit cannot move here. */
+    Optional<String> obstacleToBulk(int mtu) {
+        if (delivery == null) {
+            return Optional.of("the peer does not respond to echoes");
+        }
+        if (tunnelCheck != null) {
+            return Optional.of("sleeve uses a TCP tunnel");
+        }
+        int limit = sleeve.path().provenLimit();
+        return limit < mtu
+                ? Optional.of("sleeve's MTU is " + limit + ", below " + mtu)
+                : Optional.empty();
+    }
+
+    /** Carries bulk flows beside the fast datapath, until {@link #endBulk}. */
+    void carryBulk(Runnable onEcho) {
+        bulkEcho = onEcho;
+        updateLanes();
+    }
+
+    void endBulk() {
+        bulkEcho = null;
+        updateLanes();
+    }
+
+    void updateLanes() {
+        boolean isAllowed = (isCarrying || bulkEcho != null) && tunnelCheck == null;
+        lanes.filter(_ -> !stopped).ifPresent(own -> own.allow(isAllowed, System.nanoTime()));
     }
 
     void checkDelivery(long nowNanos) {
@@ -238,7 +267,7 @@ final class ConductedConnection
     void tunnelOpened(Runnable check) {
         tunnelCheck = check;
         link.persist(true);
-        allowLanes();
+        updateLanes();
         tunnelEnded();
     }
 
@@ -251,7 +280,7 @@ final class ConductedConnection
     void tunnelClosed() {
         tunnelCheck = null;
         link.persist(false);
-        allowLanes();
+        updateLanes();
     }
 
     void heartbeat(long uid, UdpAddress from, int localPort, long nowNanos) {
@@ -276,6 +305,9 @@ final class ConductedConnection
         }
         boolean isReply = frameLength == DeliveryWatch.ECHO_REPLY_LENGTH;
         lanes.ifPresent(own -> own.failover().arrived(from, localPort, isReply, System.nanoTime()));
+        if (isReply && bulkEcho != null) {
+            bulkEcho.run();
+        }
     }
 
     /**

@@ -4,6 +4,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import weave.core.bulk.FlowMover;
 import weave.core.engine.Engine;
 import weave.core.engine.EngineQueue;
 import weave.core.engine.FastPath;
@@ -69,6 +70,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
 
     /** {@code null} unless this host has direct routing enabled. */
     private DirectChannel direct;
+
+    /** {@code null} unless bulk flows may move from ESP to sleeve. */
+    private FlowMover mover;
 
     /** Whether the kernel's path MTU for the neighbour is too small for full frames. */
     private boolean isStackNarrow;
@@ -139,6 +143,16 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
     /** Has the carrier negotiate direct routing. To be called before {@link #confirm}. */
     void routeDirectly(boolean isPeerEnabled) {
         direct = new DirectChannel(isPeerEnabled, messenger::sendControl);
+    }
+
+    /** To be called before {@link #confirm}. */
+    void moveBulkBy(FlowMover chosen) {
+        mover = chosen;
+    }
+
+    /** See {@link FlowMover#status}. May be called on any thread. */
+    String bulkStatus() {
+        return mover == null ? "" : mover.status();
     }
 
     /** A neighbour without probes is no candidate. May be called on any thread. */
@@ -314,6 +328,7 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
             return Long.MIN_VALUE;
         }
         long own = Math.min(inherited.atNanos(), limit.deadlineNanos());
+        own = Math.min(own, mover == null ? Deadline.NEVER : mover.deadlineNanos());
         return Math.min(link.nextDeadlineNanos(), own);
     }
 
@@ -331,6 +346,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
             limit.verify(nowNanos);
         }
         limit.onTimer(nowNanos);
+        if (mover != null) {
+            mover.onTimer(nowNanos);
+        }
         standByIfDue();
     }
 
@@ -371,6 +389,9 @@ final class ConductedFastPath implements Conducted, FastLinkActions {
             stopped = true;
             link.stop();
             inherited.clear();
+            if (mover != null) {
+                mover.endSplit();
+            }
             if (kernelCarries() && isStackNarrow && !succeeded) {
                 // User space no longer sends to this neighbour.
                 carrier.carry(path.remotePeer(), true);

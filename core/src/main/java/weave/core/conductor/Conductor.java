@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
@@ -150,6 +151,14 @@ public final class Conductor implements Agent {
     boolean hasSleeve(long peer) {
         return conducted.values().stream()
                 .anyMatch(one -> one.sleeve().remotePeer() == peer && one.isEstablished());
+    }
+
+    /** The established sleeve of the same mesh connection. Called on the conductor's thread. */
+    Optional<ConductedConnection> sleeveBeside(ConductedFastPath path) {
+        long peer = path.path().remotePeer();
+        return Optional.ofNullable(engine.sleeveTo(peer))
+                .map(sleeve -> conducted.get(sleeve.id()))
+                .filter(one -> one.connectionUid() == path.connectionUid() && one.isEstablished());
     }
 
     @Override

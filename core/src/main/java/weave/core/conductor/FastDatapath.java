@@ -17,6 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import weave.core.bulk.BulkTable;
 import weave.core.control.ForwardingTable;
 import weave.core.fastdp.DirectChannel;
 import weave.core.fastdp.DirectStatus;
@@ -174,6 +175,11 @@ public final class FastDatapath implements FastCarrier, AutoCloseable {
     @Override
     public DirectStatus directStatus(long peer) {
         return kernel.directStatus(peer);
+    }
+
+    @Override
+    public Optional<BulkTable> bulkTable() {
+        return kernel.bulkTable();
     }
 
     @Override

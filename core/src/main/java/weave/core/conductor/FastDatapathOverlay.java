@@ -4,9 +4,12 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.agrona.concurrent.status.CountersManager;
+import weave.core.bulk.BulkTable;
+import weave.core.bulk.EncryptedDatapath;
 import weave.core.engine.ConnectionCounters;
 import weave.core.engine.Engine;
 import weave.core.engine.FastPath;
@@ -43,6 +46,12 @@ public final class FastDatapathOverlay implements Overlay {
     private static final String DIRECT = "direct-routing";
     private static final String IPV6 = "ipv6";
     private static final String IPV6_ESP = "ipv6-esp";
+    private static final String ESP_ONLY = "esp-only";
+    private static final String NO_ESP = "no-esp";
+
+    /** Sleeve needs a core of its own, or it takes the time from the workloads that it serves. */
+    private static final int BULK_CPUS_MIN = 2;
+
     private static final int ETHERNET_HEADER_LENGTH = 14;
 
     private final CallState state = new CallState();
@@ -59,6 +68,7 @@ public final class FastDatapathOverlay implements Overlay {
     /** {@code null} while nothing can be encrypted. */
     private EspTunnels tunnels;
 
+    private EncryptedDatapath encrypted = EncryptedDatapath.ESP;
     private boolean isOffered = true;
 
     /**
@@ -88,6 +98,11 @@ public final class FastDatapathOverlay implements Overlay {
     /** Sets what encrypts the connections with a session key. */
     public void encryptBy(EspTunnels chosen) {
         tunnels = chosen;
+    }
+
+    /** Sets what carries the frames of later connections with a session key. */
+    public void use(EncryptedDatapath chosen) {
+        encrypted = chosen;
     }
 
     /**
@@ -127,6 +142,12 @@ public final class FastDatapathOverlay implements Overlay {
         if (tunnels != null && tunnels.isWorking()) {
             extensions.add(RENEWING);
         }
+        if (encrypted.mode() == EncryptedDatapath.Mode.SLEEVE) {
+            extensions.add(NO_ESP);
+        } else if (tunnels != null
+                && (encrypted.mode() == EncryptedDatapath.Mode.ESP || lacksCpus())) {
+            extensions.add(ESP_ONLY);
+        }
         if (carrier.isUserSpace()) {
             extensions.add(IN_USER_SPACE);
         }
@@ -162,6 +183,9 @@ public final class FastDatapathOverlay implements Overlay {
                         path, request, pace(request), timeScale, engine, carrier, messenger);
         if (request.sessionKey() != null) {
             conducted.encryptBy(tunnel(request, path, messenger, conducted));
+            carrier.bulkTable()
+                    .filter(_ -> encrypted.mode() == EncryptedDatapath.Mode.AUTO)
+                    .ifPresent(table -> splitBulk(request, conducted, table));
         }
         boolean probes = carrier.hasProbes() && request.offers(EXTENSIONS, PROBES);
         if (probes) {
@@ -180,6 +204,24 @@ public final class FastDatapathOverlay implements Overlay {
         }
         ConnectionCommands commands = new ConnectionCommands(conductor, state, messenger);
         return new FastOverlayConnection(commands, conducted, carrier);
+    }
+
+    private void splitBulk(OverlayRequest request, ConductedFastPath conducted, BulkTable table) {
+        Optional<String> refusal = Optional.empty();
+        if (lacksCpus()) {
+            refusal = Optional.of("weaved may use only one CPU");
+        } else if (request.offers(EXTENSIONS, ESP_ONLY)) {
+            refusal = Optional.of("the peer has --encrypted-datapath=esp or only one CPU");
+        }
+        conducted.path().obey(table);
+        conducted.moveBulkBy(
+                new BulkSplit(conducted, conductor, engine.routes(), table, encrypted, refusal)
+                        .mover());
+    }
+
+    /** The JVM takes the CPU affinity and the cgroup's quota into account. */
+    private static boolean lacksCpus() {
+        return Runtime.getRuntime().availableProcessors() < BULK_CPUS_MIN;
     }
 
     @Override
@@ -240,6 +282,11 @@ public final class FastDatapathOverlay implements Overlay {
 
     private void checkEncryption(OverlayRequest request) throws OverlayException {
         if (request.sessionKey() != null) {
+            if (encrypted.mode() == EncryptedDatapath.Mode.SLEEVE
+                    || request.offers(EXTENSIONS, NO_ESP)) {
+                String whose = request.offers(EXTENSIONS, NO_ESP) ? "the peer" : "this host";
+                throw new OverlayException(whose + " has --encrypted-datapath=sleeve");
+            }
             if (tunnels == null) {
                 throw new OverlayException("fastdp encryption is not available");
             }

@@ -2,6 +2,7 @@ package weave.core.conductor;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import weave.core.bulk.FlowMover;
 import weave.core.engine.ConnectionCounters;
 import weave.core.engine.FastPath;
 import weave.core.fastdp.DirectStatus;
@@ -103,6 +104,10 @@ final class FastOverlayConnection implements OverlayConnection {
         boolean encrypted = conducted.tunnel() != null;
         if (encrypted) {
             details.put("cipher", "esp-aes-256-gcm");
+        }
+        String bulk = conducted.bulkStatus();
+        if (!bulk.isEmpty()) {
+            details.put(FlowMover.DETAIL, bulk);
         }
         DirectStatus direct = conducted.directStatus();
         if (!direct.equals(DirectStatus.OFF)) {

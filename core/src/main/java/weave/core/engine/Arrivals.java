@@ -58,7 +58,7 @@ final class Arrivals {
         macs = parts.macs();
         arps = parts.arps();
         handOver = parts.fromIngress();
-        lanes = new LaneSelector(parts.connectionsOfAll());
+        lanes = new LaneSelector(parts);
         events = parts.events();
         conductor = parts.conductorDoorbell();
         state = parts.ingressState();
@@ -71,7 +71,7 @@ final class Arrivals {
     void begin(ForwardingSnapshot current, long nanos) {
         snapshot = current;
         nowNanos = nanos;
-        lanes.begin();
+        lanes.begin(snapshot);
         deliverer.begin(localMtu.getAsInt());
     }
 

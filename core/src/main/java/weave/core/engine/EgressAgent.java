@@ -72,7 +72,7 @@ public final class EgressAgent implements Agent {
         conductor = parts.conductorDoorbell();
         counters = parts.counters();
         transmitter = new Transmitter(parts);
-        lanes = new LaneSelector(parts.connectionsOfAll());
+        lanes = new LaneSelector(parts);
         snapshot = routes.currentAcquire();
         sweptNanos = System.nanoTime();
     }
@@ -82,7 +82,7 @@ public final class EgressAgent implements Agent {
         nowNanos = System.nanoTime();
         snapshot = routes.currentAcquire();
         transmitter.begin(snapshot);
-        lanes.begin();
+        lanes.begin(snapshot);
         int workCount = specials.drain(onSpecial);
         workCount += takeHandedOver();
         captured.clear();

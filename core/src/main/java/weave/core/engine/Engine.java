@@ -25,6 +25,7 @@ import weave.core.udp.Uplink;
 public final class Engine implements AutoCloseable {
     private final SocketFamily family;
     private final int port;
+    private final ForwardingTable routes;
     private final LaneSockets laneSockets;
     private final EventRing events = new EventRing();
     private final Doorbell conductorDoorbell = new Doorbell();
@@ -52,6 +53,7 @@ public final class Engine implements AutoCloseable {
             ForwardingTable routes,
             CountersManager countersManager) {
         this.localMtu.set(localMtu);
+        this.routes = routes;
         family = endpoints.getFirst().family();
         port = endpoints.getFirst().port();
         laneSockets = new LaneSockets(endpoints.getFirst());
@@ -123,6 +125,15 @@ public final class Engine implements AutoCloseable {
     /** The queue to which the connection to a neighbour belongs. */
     public EngineQueue queueOf(long neighbour) {
         return queues[PeerQueues.queueOf(neighbour, queues.length)];
+    }
+
+    /** Lane 0 of the sleeve connection to a neighbour; {@code null} if there is none. */
+    public SleeveConnection sleeveTo(long neighbour) {
+        return queueOf(neighbour).connections().currentAcquire().byNeighbour(neighbour);
+    }
+
+    public ForwardingTable routes() {
+        return routes;
     }
 
     /** Lets a connection send and receive from now on. Called by the conductor. */

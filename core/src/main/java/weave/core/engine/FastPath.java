@@ -5,6 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.agrona.DirectBuffer;
+import weave.core.bulk.BulkTable;
 import weave.core.frame.Ethernet;
 import weave.core.udp.UdpAddress;
 
@@ -27,6 +29,9 @@ public final class FastPath implements NeighbourConnection {
     private final AtomicInteger frameLengthMax = new AtomicInteger();
     private final AtomicBoolean isLimited = new AtomicBoolean();
     private boolean carriesEcn;
+
+    /** {@code null} unless bulk flows may move to sleeve. */
+    private BulkTable bulk;
 
     @SuppressWarnings("unused") // used through REMOTE_ADDRESS
     private UdpAddress remoteAddress = UdpAddress.NONE;
@@ -102,6 +107,16 @@ public final class FastPath implements NeighbourConnection {
 
     boolean carriesEcn() {
         return carriesEcn;
+    }
+
+    /** Leaves the table's moved flows to sleeve. To be called before the engine has the path. */
+    public void obey(BulkTable table) {
+        bulk = table;
+    }
+
+    /** Whether a frame for the peer with this short id belongs to a flow that sleeve carries. */
+    boolean leavesToSleeve(int shortId, DirectBuffer buffer, int offset, int length) {
+        return bulk != null && bulk.isMoved(shortId, buffer, offset, length);
     }
 
     public ConnectionCounters counters() {

@@ -88,7 +88,8 @@ public final class SleevePath {
         return Math.min(mtu(), neighbourMtu.getAcquire());
     }
 
-    int provenLimit() {
+    /** The same, but lower while probes have not confirmed it. */
+    public int provenLimit() {
         return Math.min(limit(), provenMtu.getAcquire());
     }
 

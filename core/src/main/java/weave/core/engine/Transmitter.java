@@ -123,6 +123,9 @@ final class Transmitter {
             int length,
             boolean flooded) {
         FastPath fastPath = fastPathFor(source, destination, hop, length);
+        if (isMoved(fastPath, destination, buffer, offset, length)) {
+            fastPath = null;
+        }
         SleeveConnection connection = fastPath == null ? table.byNeighbour(hop) : null;
         int provenMtu = provenMtu(fastPath, connection);
         if (provenMtu < localMtu && !flooded) {
@@ -192,6 +195,9 @@ final class Transmitter {
         }
         FastPath fastPath =
                 fastPathFor(snapshot.self(), destination, hop, cutter.segmentLengthMax());
+        if (isMoved(fastPath, destination, buffer, offset, length)) {
+            fastPath = null;
+        }
         SleeveConnection sleeve = fastPath == null ? table.byNeighbour(hop) : null;
         int provenMtu = provenMtu(fastPath, sleeve);
         if (Oversize.exceeds(cutter.segmentLengthMax(), provenMtu)
@@ -346,6 +352,12 @@ final class Transmitter {
         return path != null && (frameLength <= path.frameLengthMax() || path.isLimited())
                 ? path
                 : null;
+    }
+
+    private boolean isMoved(
+            FastPath path, long destination, DirectBuffer buffer, int offset, int length) {
+        return path != null
+                && path.leavesToSleeve(snapshot.shortId(destination), buffer, offset, length);
     }
 
     /** The longest packet that may take one of the two paths; either may be {@code null}. */

@@ -1,8 +1,12 @@
 package weave.core.fastdp;
 
 import java.util.Optional;
+import weave.core.bulk.BulkTable;
 
-/** The optional features of a fast datapath: probes, limits, direct routing and frame counts. */
+/**
+ * The optional features of a fast datapath: probes, limits, direct routing, frame counts and bulk
+ * flows.
+ */
 public interface FastPathFeatures {
     /** Whether it sends and responds to probes. May be called on any thread. */
     default boolean hasProbes() {
@@ -36,6 +40,11 @@ public interface FastPathFeatures {
     /** The state of direct routing to a neighbour. May be called on any thread. */
     default DirectStatus directStatus(long peer) {
         return DirectStatus.OFF;
+    }
+
+    /** The table by which it leaves bulk flows to sleeve. May be called on any thread. */
+    default Optional<BulkTable> bulkTable() {
+        return Optional.empty();
     }
 
     /** Whether it has {@link #counts}. May be called on any thread. */

@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
+import weave.core.bulk.EncryptedDatapath;
 import weave.core.conductor.EspTunnels;
 import weave.kernel.endpoint.PolicyEnforcer;
 import weave.tools.daemon.config.Arguments;
@@ -26,6 +28,9 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
     private static final Duration ESP_REKEY_MAX = Duration.ofHours(24);
     private static final int TABLE_SIZE_MIN = 1 << 10;
     private static final int TABLE_SIZE_MAX = 1 << 23;
+    private static final long THRESHOLD_MIN = 1_000_000;
+    private static final Pattern THRESHOLD =
+            Pattern.compile("(?i)auto:([0-9]{1,6}(?:\\.[0-9]{1,3})?)([MG])(?:bit(?:/s)?)?");
     private static final Pattern NAME = Pattern.compile("[^/:\\s]+");
     private static final Map<String, Choice> CHOICES =
             Map.of(
@@ -107,6 +112,14 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
     boolean directRouting;
 
     @Option(
+            names = "--encrypted-datapath",
+            paramLabel = "auto[:<rate>]|esp|sleeve",
+            description =
+                    "auto moves the heaviest flows from the kernel's ESP to sleeve, once the"
+                            + " traffic to a peer reaches a rate like 1.5G bit/s. [esp]")
+    String encryptedDatapath;
+
+    @Option(
             names = "--esp-rekey",
             paramLabel = "<time>",
             description = "Rekey interval of inbound IPsec ESP, 10s to 24h. [1h]")
@@ -146,6 +159,7 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
                 !noBypass,
                 directRouting,
                 !isFastdpOff,
+                encrypted(encryptedDatapath),
                 espRekey(espRekey),
                 tableSize(connectionTableSize),
                 xdp);
@@ -245,6 +259,30 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
     /** In the environment, anything but nothing means yes. */
     private static boolean isOn(Boolean given, String variable, Environment environment) {
         return given == null ? environment.variable(variable) != null : given;
+    }
+
+    private static EncryptedDatapath encrypted(String given) {
+        String word = Arguments.isEmpty(given) ? "esp" : given.toLowerCase(Locale.ROOT);
+        return switch (word) {
+            case "esp" -> EncryptedDatapath.ESP;
+            case "sleeve" -> new EncryptedDatapath(EncryptedDatapath.Mode.SLEEVE, 0);
+            case "auto" -> new EncryptedDatapath(EncryptedDatapath.Mode.AUTO, 0);
+            default -> new EncryptedDatapath(EncryptedDatapath.Mode.AUTO, threshold(given));
+        };
+    }
+
+    private static long threshold(String given) {
+        Matcher rate = THRESHOLD.matcher(given);
+        double unit = rate.matches() && rate.group(2).equalsIgnoreCase("G") ? 1e9 : 1e6;
+        long bits = rate.matches() ? Math.round(Double.parseDouble(rate.group(1)) * unit) : 0;
+        if (bits < THRESHOLD_MIN) {
+            throw Arguments.wrong(
+                    "--encrypted-datapath",
+                    given,
+                    "auto, esp, sleeve, or auto with a rate of at least 1M, like auto:500M or"
+                            + " auto:1.5G");
+        }
+        return bits;
     }
 
     private static Duration espRekey(String given) {

@@ -2,6 +2,7 @@ package weave.tools.datapath;
 
 import java.time.Duration;
 import java.util.Optional;
+import weave.core.bulk.EncryptedDatapath;
 import weave.tools.datapath.uplink.UplinkSettings;
 
 /**
@@ -13,6 +14,7 @@ import weave.tools.datapath.uplink.UplinkSettings;
  * @param bypass whether frames may pass the bridge by
  * @param directRouting whether packets to on-link neighbours may go without encapsulation
  * @param fastdp whether user space may carry VXLAN where no kernel does
+ * @param encrypted what carries encrypted frames beside a kernel datapath
  * @param espRekey how old the keys get by which the kernel encrypts
  * @param connectionTableSize in entries
  * @param uplink by which user space may go past the kernel; empty if it may not
@@ -24,6 +26,7 @@ public record DatapathSettings(
         boolean bypass,
         boolean directRouting,
         boolean fastdp,
+        EncryptedDatapath encrypted,
         Duration espRekey,
         int connectionTableSize,
         Optional<UplinkSettings> uplink) {

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import weave.core.bulk.EncryptedDatapath;
 import weave.core.conductor.FastDatapathOverlay;
 import weave.core.conductor.SleeveOverlay;
 import weave.core.dataplane.Dataplane;
@@ -64,6 +65,7 @@ final class NodeOverlays {
                 host.uplink().takesVxlan(config)
                         ? Optional.of(dataplane.vxlan(loop))
                         : host.kernel().map(_ -> dataplane.kernelVxlan(loop));
+        fast.ifPresent(overlay -> overlay.use(config.datapath().encrypted()));
         espRules = host.kernel().map(_ -> new EspFirewall(host.state(), config.node().bridge()));
         if (host.datapath().isPresent() && (espRules.isEmpty() || !config.node().isEncrypted())) {
             NodeEncryption.clear(config);
@@ -129,7 +131,9 @@ final class NodeOverlays {
         host.uplink().logVxlan(config, true);
         if (espRules.isPresent()) {
             EspKernel esp = NodeEncryption.open(config, espRules.get());
-            espObstacle = esp.trouble();
+            boolean isWanted =
+                    config.datapath().encrypted().mode() != EncryptedDatapath.Mode.SLEEVE;
+            espObstacle = isWanted ? esp.trouble() : "";
             fast.orElseThrow()
                     .encryptBy(
                             dataplane.tunnels(

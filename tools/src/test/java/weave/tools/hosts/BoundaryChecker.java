@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import weave.linux.bpf.Bpf;
 import weave.testkit.Await;
+import weave.tools.hosts.BoundaryLab.Streams;
 import weave.tools.hosts.BoundaryModel.Admission;
 import weave.tools.hosts.BoundaryModel.Agent;
 import weave.tools.hosts.BoundaryModel.Case;
@@ -81,29 +82,29 @@ final class BoundaryChecker {
      */
     static void check(Lab hosts, String datapath, Function<State, List<Case>> cases)
             throws Exception {
-        check(hosts, datapath, false, cases);
+        check(hosts, datapath, Streams.NONE, cases);
     }
 
     /** The same beside TCP streams that use BIG TCP in the kernel, and lanes on sleeve. */
     static void checkBesideStreams(Lab hosts, String datapath, Function<State, List<Case>> cases)
             throws Exception {
-        check(hosts, datapath, true, cases);
+        check(hosts, datapath, Streams.LARGE, cases);
     }
 
     /** The same for hosts that become members, and one that is revoked. */
     static void checkMembers(Lab hosts, String datapath, Function<State, List<Case>> cases)
             throws Exception {
-        try (BoundaryLab lab = new BoundaryLab(hosts, datapath, false)) {
+        try (BoundaryLab lab = new BoundaryLab(hosts, datapath, Streams.NONE)) {
             BoundaryChecker checker = new BoundaryChecker(lab, cases);
             checker.joinAndRevoke(!datapath.equals("sleeve"));
             checker.report();
         }
     }
 
-    private static void check(
-            Lab hosts, String datapath, boolean hasStreams, Function<State, List<Case>> cases)
+    static void check(
+            Lab hosts, String datapath, Streams streams, Function<State, List<Case>> cases)
             throws Exception {
-        try (BoundaryLab lab = new BoundaryLab(hosts, datapath, hasStreams)) {
+        try (BoundaryLab lab = new BoundaryLab(hosts, datapath, streams)) {
             BoundaryChecker checker = new BoundaryChecker(lab, cases);
             for (Admission admission :
                     List.of(Admission.OPEN, Admission.PASSWORD, Admission.PASSWORD_AND_TRUST)) {

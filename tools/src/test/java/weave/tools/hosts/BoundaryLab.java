@@ -43,6 +43,15 @@ import weave.tools.hosts.BoundaryPacket.Tag;
  * </pre>
  */
 final class BoundaryLab implements AutoCloseable {
+    /** The TCP streams that run beside the probes. */
+    enum Streams {
+        NONE,
+        /** With BIG TCP in the kernel, and lanes on sleeve. */
+        LARGE,
+        /** From ESP to sleeve, and back whenever the daemon dies. */
+        MOVING
+    }
+
     private static final String GATEWAY = "10.32.1.9";
     private static final long UNKNOWN_MAC = 0x0200_0000_0099L;
     private static final int STREAMS = 3;
@@ -64,7 +73,7 @@ final class BoundaryLab implements AutoCloseable {
     private final Map<Receiver, End> receivers = new EnumMap<>(Receiver.class);
     private final Map<Sender, DatagramChannel> tunnels = new EnumMap<>(Sender.class);
     private final Map<GuestPort, End> guests = new EnumMap<>(GuestPort.class);
-    private final boolean hasStreams;
+    private final Streams streams;
     private Container streamSource;
     private Container streamSink;
     private int networkId;
@@ -84,14 +93,18 @@ final class BoundaryLab implements AutoCloseable {
         }
     }
 
-    BoundaryLab(Lab lab, String datapath, boolean hasStreams) throws Exception {
+    BoundaryLab(Lab lab, String datapath, Streams streams) throws Exception {
         this.lab = lab;
-        this.hasStreams = hasStreams;
+        this.streams = streams;
         host = lab.host("one", Lab.Stack.DUAL);
         peer = lab.host("two", Lab.Stack.DUAL);
         stranger = lab.host("stranger", Lab.Stack.DUAL);
         NetworkNamespace hub = lab.network(Lab.ETHERNET_MTU, host, peer, stranger);
-        if (hasStreams) {
+        if (streams == Streams.MOVING) {
+            EspHosts.withTwoCpus(host);
+            EspHosts.withTwoCpus(peer);
+            EspOffload.enableGro(host, hub, "port1");
+        } else if (streams == Streams.LARGE) {
             BigTcpHosts.setLimits(hub, "port1", OffloadLimits.of(BigTcpHosts.RAISED));
         }
         policies = Files.writeString(host.folder().resolve("policy.yaml"), "# None yet.\n");
@@ -117,8 +130,8 @@ final class BoundaryLab implements AutoCloseable {
         all.add("--name=" + which.peerName());
         all.add(which.equals(host) ? "--policy=" + policies : "--peers=" + host.address());
         all.add("--ipalloc-init=seed=" + host.peerName());
-        if (hasStreams) {
-            all.add(BigTcpHosts.FLAG);
+        if (streams != Streams.NONE) {
+            all.add(streams == Streams.LARGE ? BigTcpHosts.FLAG : EspHosts.LOW_THRESHOLD);
         }
         if (admission == Admission.PASSWORD || admission == Admission.PASSWORD_AND_TRUST) {
             all.add("--password=only-the-two-hosts-know-it");
@@ -159,7 +172,7 @@ final class BoundaryLab implements AutoCloseable {
             senders.put(sender, end(container, false));
             tunnels.put(sender, keep(container.call(DatagramChannel::open)));
         }
-        if (hasStreams) {
+        if (streams != Streams.NONE) {
             streamSource = lab.attached(peer);
             streamSink = lab.attached(host);
         }
@@ -294,24 +307,31 @@ final class BoundaryLab implements AutoCloseable {
 
     /** Starts streams from the peer, and waits for their lanes or big packets. */
     BulkStreams startStreams(Admission admission, boolean isFast) throws Exception {
-        if (!hasStreams) {
+        if (streams == Streams.NONE) {
             return BulkStreams.none();
         }
         streamSource.awaitReaches(streamSink, Host.SOON);
+        if (streams == Streams.MOVING) {
+            BulkStreams one = keep(BulkStreams.of(EspHosts.bulkStream(streamSource, streamSink)));
+            if (admission == Admission.PASSWORD) {
+                EspHosts.awaitMoved(peer);
+            }
+            return one;
+        }
         boolean isBig =
                 isFast && admission != Admission.PASSWORD && BigTcpHosts.hasVxlanSupport(peer);
         if (isBig) {
             // A socket caches its interface's limit.
             BigTcpHosts.awaitStatus(peer, "BIG TCP: on");
         }
-        BulkStreams streams = keep(new BulkStreams(streamSource, streamSink, STREAMS));
+        BulkStreams large = keep(new BulkStreams(streamSource, streamSink, STREAMS));
         if (isBig) {
             BigTcpHosts.awaitBigPackets(peer);
         } else if (!isFast) {
             double before = peer.metric(BulkStreams.ON_LANES);
             Await.until("lanes", Host.SOON, () -> peer.metric(BulkStreams.ON_LANES) > before);
         }
-        return streams;
+        return large;
     }
 
     /** Whether this kernel can encrypt the fast datapath. */

@@ -19,6 +19,12 @@ public final class BulkStreams implements AutoCloseable {
         return new BulkStreams();
     }
 
+    static BulkStreams of(SteadyStream stream) {
+        BulkStreams one = new BulkStreams();
+        one.streams.add(stream);
+        return one;
+    }
+
     BulkStreams(Container from, Container to, int count) throws Exception {
         this(from.namespace(), to.namespace(), to.ip(), count);
     }

@@ -8,13 +8,40 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.stream.Collectors;
+import weave.testkit.Await;
 
 /** Steps that the tests of ESP share. */
 final class EspHosts {
     /** The source port of {@link #sendPlaintextVxlan}. */
     static final int FORGER_PORT = 7777;
 
+    /** A threshold that a {@link #bulkStream} exceeds even in the kernel lab. */
+    static final String LOW_THRESHOLD = "--encrypted-datapath=auto:1M";
+
+    private static final int BULK_BLOCK_BYTES = 16 * 1024;
+
     private EspHosts() {}
+
+    /** Lets the daemon move flows although the kernel lab may have one CPU. */
+    static Host withTwoCpus(Host host) {
+        String options = System.getenv().getOrDefault("WEAVED_JAVA_OPTS", "");
+        return host.with("WEAVED_JAVA_OPTS", options + " -XX:ActiveProcessorCount=2");
+    }
+
+    /** About 5 Mbit/s, which both ESP and sleeve carry in the kernel lab. */
+    static SteadyStream bulkStream(Container from, Container to) throws Exception {
+        return SteadyStream.between(from.namespace(), to.namespace(), to.ip(), BULK_BLOCK_BYTES);
+    }
+
+    /** Waits until a sender's status and its engine's counters show a flow on sleeve. */
+    static void awaitMoved(Host sender) {
+        sender.awaitConnection("established", "fastdp .*bulk: \\d+ flows? with", Host.SOON);
+        long enough = sender.counter("BytesCaptured") + 20 * BULK_BLOCK_BYTES;
+        Await.until(
+                "sleeve carries the stream",
+                Host.SOON,
+                () -> sender.counter("BytesCaptured") > enough);
+    }
 
     /** Waits until each host has an encrypted connection on this overlay. */
     static void awaitEncrypted(String overlay, List<Host> hosts) {

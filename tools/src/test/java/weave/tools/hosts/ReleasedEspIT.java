@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,25 @@ class ReleasedEspIT {
 
         cable.awaitEsp(BLOCKS);
         assertEquals(0, cable.inClear("udp"), "unencrypted VXLAN");
+    }
+
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void shouldMoveABulkFlowWhenTheReceiverRunsTheRelease() throws Exception {
+        Host sender = EspHosts.withTwoCpus(lab.host("sender"));
+        Host receiver = lab.host("receiver").by(Host.releasedWeaved());
+        lab.cable(sender, receiver);
+        sender.start("--password=shared", EspHosts.LOW_THRESHOLD);
+        start(receiver, "vxlan", sender);
+        EspHosts.awaitEncrypted("fastdp", List.of(sender, receiver));
+        Container source = lab.container(sender);
+        Container sink = lab.container(receiver);
+        source.awaitReaches(sink, Host.SOON);
+        try (SteadyStream stream = EspHosts.bulkStream(source, sink)) {
+            EspHosts.awaitMoved(sender);
+            receiver.kill();
+            stream.awaitMore(BLOCKS, Host.SOON);
+        }
     }
 
     private static void start(Host host, String datapath, Host listener) {

@@ -133,9 +133,15 @@ class PackageIT {
     void shouldRestrictOnlyANewInstallationAndSurviveADowngrade() {
         String active = "grep '^--' /etc/weave/weaved.conf || true";
         String restrictions =
-                "--mtu=auto\n--http-read-only\n--refuse-container-peers\n--min-protocol-version=2\n"
-                        + "--address-annotations=range\n--strict-sources\n"
-                        + "--dns-listen-address=bridges\n--configure-firewall\n";
+                "--mtu=auto\n"
+                        + "--encrypted-datapath=auto\n"
+                        + "--http-read-only\n"
+                        + "--refuse-container-peers\n"
+                        + "--min-protocol-version=2\n"
+                        + "--address-annotations=range\n"
+                        + "--strict-sources\n"
+                        + "--dns-listen-address=bridges\n"
+                        + "--configure-firewall\n";
         String nobody = "setpriv --reuid=65534 --regid=65534 ";
         machine.run(INSTALL);
         assertEquals(restrictions, machine.run(active));

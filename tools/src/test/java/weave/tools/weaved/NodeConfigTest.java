@@ -16,6 +16,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import weave.core.bulk.EncryptedDatapath;
 import weave.core.peer.PeerName;
 import weave.gossip.crypto.SessionListener;
 import weave.gossip.ipam.IpamInit;
@@ -289,6 +291,30 @@ class NodeConfigTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "esp, ESP, 0",
+        "Sleeve, SLEEVE, 0",
+        "auto, AUTO, 0",
+        "auto:500M, AUTO, 500000000",
+        "AUTO:1.5Gbit/s, AUTO, 1500000000"
+    })
+    void shouldTakeTheEncryptedDatapathWhenItIsValid(
+            String given, EncryptedDatapath.Mode mode, long threshold) {
+        assertEquals(
+                new EncryptedDatapath(mode, threshold),
+                datapath("--encrypted-datapath=" + given).encrypted());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"ipsec", "auto:", "auto:2", "auto:0G", "auto:0.5M", "auto:1GB", "esp:1G"})
+    void shouldShowAnExampleWhenTheEncryptedDatapathIsInvalid(String given) {
+        UsageException refused =
+                assertThrows(UsageException.class, () -> datapath("--encrypted-datapath=" + given));
+        assertTrue(refused.getMessage().contains("auto:500M"), refused.getMessage());
+    }
+
     @Test
     void shouldTakeTheFastDatapathThatIsWanted() {
         assertEquals(
@@ -299,6 +325,7 @@ class NodeConfigTest {
                         true,
                         false,
                         true,
+                        EncryptedDatapath.ESP,
                         Duration.ofHours(1),
                         262_144,
                         Optional.empty()),
@@ -311,6 +338,7 @@ class NodeConfigTest {
                         false,
                         false,
                         true,
+                        EncryptedDatapath.ESP,
                         Duration.ofSeconds(90),
                         262_144,
                         Optional.empty()),
@@ -326,6 +354,7 @@ class NodeConfigTest {
                         true,
                         false,
                         true,
+                        EncryptedDatapath.ESP,
                         Duration.ofHours(1),
                         262_144,
                         Optional.empty()),

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+import weave.core.bulk.BulkTable;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.fastdp.DirectChannel;
 import weave.core.fastdp.DirectStatus;
@@ -33,6 +34,7 @@ import weave.kernel.vxlan.device.Refusals;
 import weave.kernel.vxlan.device.StandIn;
 import weave.kernel.vxlan.device.UpcallTap;
 import weave.kernel.vxlan.device.VxlanConfig;
+import weave.kernel.vxlan.maps.BulkMapping;
 import weave.kernel.vxlan.maps.DatapathMaps;
 import weave.kernel.vxlan.maps.KernelTasks;
 import weave.kernel.vxlan.maps.MacEntries;
@@ -56,6 +58,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     private final VxlanConfig config;
     private final UpcallTap upcalls;
     private final DatapathMaps maps;
+    private final BulkMapping bulk;
     private final Devices devices;
     private final SettingsEntry settings;
     private final StandIn standIn;
@@ -96,6 +99,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         }
         devices = new Devices(config.bridge(), config.udpPort(), maps, keeper);
         upcalls = UpcallTap.open(config.upcallTap());
+        bulk = new BulkMapping(maps);
         settings = new SettingsEntry(maps.settings());
         standIn = new StandIn(config, devices, maps.neighbours());
         peers = new PeerEntries(maps, ForwardingSnapshot.alone(config.self()));
@@ -304,6 +308,11 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
     }
 
     @Override
+    public Optional<BulkTable> bulkTable() {
+        return Optional.of(bulk.table());
+    }
+
+    @Override
     public boolean hasCounts() {
         return true;
     }
@@ -491,6 +500,7 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         settings.close();
         peers.close();
         macs.close();
+        bulk.close();
         maps.close();
         upcalls.close();
     }

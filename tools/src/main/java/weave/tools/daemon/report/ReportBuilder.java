@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import weave.core.bulk.FlowMover;
 import weave.core.conductor.MtuLimit;
 import weave.core.conductor.SleeveOverlay;
 import weave.core.fastdp.DirectStatus;
@@ -120,7 +121,11 @@ public final class ReportBuilder {
         Map<String, Object> attributes = new LinkedHashMap<>(connection.attributes());
         if (connection.overlay() != null) {
             for (String key :
-                    List.of(DirectStatus.NAME, SleeveOverlay.LANES_DETAIL, MtuLimit.DETAIL)) {
+                    List.of(
+                            DirectStatus.NAME,
+                            SleeveOverlay.LANES_DETAIL,
+                            MtuLimit.DETAIL,
+                            FlowMover.DETAIL)) {
                 attributes.computeIfAbsent(key, connection.overlay().details()::get);
             }
         }

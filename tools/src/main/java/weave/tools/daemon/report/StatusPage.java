@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import weave.core.bulk.FlowMover;
 import weave.core.conductor.MtuLimit;
 import weave.core.conductor.SleeveOverlay;
 import weave.core.fastdp.DirectStatus;
@@ -239,6 +240,9 @@ public final class StatusPage {
         String trouble = attributes == null ? "" : trouble(attributes);
         if (!trouble.isEmpty()) {
             text.append(" (").append(trouble).append(')');
+        }
+        if (attributes != null && attributes.get(FlowMover.DETAIL) instanceof String bulk) {
+            text.append(" (bulk: ").append(bulk).append(')');
         }
         // Only the states that keep an enabled route from being used have a reason.
         if (attributes != null

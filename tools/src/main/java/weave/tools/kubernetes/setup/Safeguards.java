@@ -10,8 +10,11 @@ import java.util.List;
 public final class Safeguards {
     private record Safeguard(String name, String flag) {}
 
-    /** The one flag that protects nothing, so it is never applied as a precaution. */
     public static final String AUTOMATIC_MTU = "--mtu=auto";
+    private static final String BULK_FLOWS = "--encrypted-datapath=auto";
+
+    /** These protect nothing, so they are never applied as a precaution. */
+    private static final List<String> FOR_SPEED = List.of(AUTOMATIC_MTU, BULK_FLOWS);
 
     private static final List<Safeguard> KNOWN =
             List.of(
@@ -21,7 +24,8 @@ public final class Safeguards {
                     new Safeguard("address-annotations", "--address-annotations=range"),
                     new Safeguard("strict-sources", "--strict-sources=true"),
                     new Safeguard("select-pods-only", "--select-pods-only=true"),
-                    new Safeguard("automatic-mtu", AUTOMATIC_MTU));
+                    new Safeguard("automatic-mtu", AUTOMATIC_MTU),
+                    new Safeguard("bulk-flows", BULK_FLOWS));
 
     /** The record of an installation that begins with this release. */
     public static final String ALL = String.join(",", KNOWN.stream().map(Safeguard::name).toList());
@@ -40,7 +44,7 @@ public final class Safeguards {
     /** The flags of a node that cannot read the record, and would propose this one. */
     static List<String> provisional(String proposal) {
         return flags(ALL).stream()
-                .filter(flag -> !flag.equals(AUTOMATIC_MTU) || flags(proposal).contains(flag))
+                .filter(flag -> !FOR_SPEED.contains(flag) || flags(proposal).contains(flag))
                 .toList();
     }
 

@@ -159,7 +159,7 @@ class ClusterSafeguardsTest {
         isDown = true;
         ClusterSafeguards node = node("one", true);
         ClusterSafeguards.Choice choice = node.choose(TestScheduler.SHARED);
-        assertEquals(ALL.stream().filter(flag -> !flag.contains("mtu")).toList(), choice.flags());
+        assertEquals(ALL.stream().filter(flag -> !flag.endsWith("=auto")).toList(), choice.flags());
         assertEquals("SafeguardsProvisional", node.findings().getFirst().reason());
         assertFalse(choice.outdated().isDone());
 

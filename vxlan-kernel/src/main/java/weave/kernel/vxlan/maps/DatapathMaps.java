@@ -1,5 +1,6 @@
 package weave.kernel.vxlan.maps;
 
+import static weave.linux.bpf.BpfConstants.BPF_F_MMAPABLE;
 import static weave.linux.bpf.BpfConstants.BPF_MAP_TYPE_ARRAY;
 import static weave.linux.bpf.BpfConstants.BPF_MAP_TYPE_HASH;
 import static weave.linux.bpf.BpfConstants.BPF_MAP_TYPE_PERCPU_ARRAY;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import weave.core.bulk.BulkTable;
 import weave.kernel.endpoint.maps.Clock;
 import weave.linux.bpf.BpfMap;
 import weave.linux.bpf.BpfMapDescription;
@@ -42,11 +44,12 @@ import weave.linux.bpf.BpfMapDescription;
  *   lease       [0]           | when the {@code BypassLease} expires (4) |
  *   big_vxlan   [0]           | 1 if VXLAN carries {@code BigPackets} (4) |
  *   big_traffic [0]           as traffic, for those packets
+ *   bulk        [0]           see {@link BulkTable}; mapped into the process
  *   admitted    {IP address}  | in plaintext, or in ESP (4) | with a password; IPv4 is mapped
  * </pre>
  *
  * A MAC address as a key is its six bytes, followed by two zero bytes. Each processor counts
- * traffic for itself. The last eleven maps are not adopted: each process creates its own.
+ * traffic for itself. The last twelve maps are not adopted: each process creates its own.
  */
 public final class DatapathMaps implements AutoCloseable {
     public static final int SELF = 0;
@@ -377,6 +380,10 @@ public final class DatapathMaps implements AutoCloseable {
         return byName.get("big_traffic");
     }
 
+    public BpfMap bulk() {
+        return byName.get("bulk");
+    }
+
     public BpfMap trial() {
         return byName.get("trial");
     }
@@ -434,6 +441,7 @@ public final class DatapathMaps implements AutoCloseable {
                                 Integer.BYTES,
                                 TRAFFIC_LENGTH,
                                 1),
+                        array("bulk", BulkTable.LENGTH, 1),
                         array("trial", NEIGHBOUR_LENGTH, 1),
                         array("probed", Integer.BYTES, PEERS),
                         new Spec(
@@ -484,7 +492,8 @@ public final class DatapathMaps implements AutoCloseable {
         }
 
         BpfMap make() {
-            return BpfMap.create(PREFIX + name, type, keyLength, valueLength, entries);
+            int flags = name.equals("bulk") ? BPF_F_MMAPABLE : 0;
+            return BpfMap.create(PREFIX + name, type, keyLength, valueLength, entries, flags);
         }
     }
 }

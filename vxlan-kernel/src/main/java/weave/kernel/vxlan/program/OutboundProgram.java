@@ -30,7 +30,8 @@ import weave.linux.bpf.SkBuff;
  *
  * <pre>
  *   macs[source] is here, macs[destination] at a peer
- *   peers[that].next hop, neighbours[that] carries, the frame is within its limit
+ *   peers[that].next hop, neighbours[that] carries, the frame is within its limit,
+ *   and its flow has not moved from ESP to sleeve (BulkCode)
  *   -> out of the link that leads there, if the neighbour's entry names it (DirectSending); else
  *      tunnel key: ids of self and peer, address of the neighbour; out of its vxlan device
  * </pre>
@@ -57,6 +58,7 @@ final class OutboundProgram {
         requireRemoteDestination(out);
         jumpIfCarried(loadNextHop(out).asm, maps, "carried").jump("pass");
         PathLimitCode.enforce(out.label("carried"), "too big");
+        BulkCode.divert(out, "done", true);
         count(out).asm.jump("addressed");
         // User space fragments and answers, but not for a peer to which it has no route.
         out.label("too big").element(maps.peers(), R8, "drop");
@@ -107,6 +109,7 @@ final class OutboundProgram {
         TapPrograms.callTap(asm, tap, R6);
         daemon.whileAlive(asm, R6, LifeSign.TO_SLEEVE);
         PathLimitCode.enforce(out.label("carried"), "pass");
+        BulkCode.divert(out, "pass", false);
         Snippets.clearSavedTag(asm, R6);
         send(count(out), keyLength);
         TapPrograms.callTap(asm, tap, R6);
