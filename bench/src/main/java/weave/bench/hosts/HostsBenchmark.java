@@ -99,6 +99,7 @@ public final class HostsBenchmark {
         }
         all.add(Variant.of("sleeve", "--datapath=sleeve"));
         all.add(Variant.of("esp", TuningFlags.ENCRYPTED));
+        all.add(Variant.of("encrypted-auto", TuningFlags.ENCRYPTED, "--encrypted-datapath=auto"));
         all.add(Variant.of("encrypted-sleeve", TuningFlags.ENCRYPTED, "--datapath=sleeve"));
         Candidates.of(hosts, Goal.LATENCY, TuningFlags.NONE, false).stream()
                 .filter(candidate -> candidate.flags().isXdp())

@@ -238,7 +238,8 @@ final class LoadRules {
                     diagnosis.path.connection() != null
                                     && diagnosis.path.connection().encrypted()
                                     && !diagnosis.usesUserSpace()
-                            ? "ESP has no ports to hash; try --datapath=sleeve"
+                            ? "ESP has no ports to hash; try --encrypted-datapath=auto or"
+                                    + " --datapath=sleeve"
                             : "run weave tune --apply --only=rss there");
         }
     }

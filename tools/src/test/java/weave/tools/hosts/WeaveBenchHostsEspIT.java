@@ -49,8 +49,9 @@ class WeaveBenchHostsEspIT {
                         "--small",
                         "--measure=tcp",
                         "--allow-disruption",
-                        ESP);
-
+                        ESP,
+                        "--variant=auto=--encrypted --encrypted-datapath=auto:1M");
+        assertTrue(BenchRun.median(results.get("figures"), "auto", "tcp") > 0);
         JsonNode connection = results.at("/paths/1/connection");
         assertEquals("fastdp", connection.get("overlay").asText(), connection::toString);
         assertTrue(connection.get("encrypted").asBoolean());

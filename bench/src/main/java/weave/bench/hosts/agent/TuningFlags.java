@@ -33,6 +33,7 @@ public final class TuningFlags {
                             Map.entry("--cpus", cpuList()),
                             Map.entry("--datapath", oneOf("auto", "vxlan", "odp", "xdp", "sleeve")),
                             Map.entry("--direct-routing", SWITCH),
+                            Map.entry("--encrypted-datapath", encryptedDatapath()),
                             Map.entry("--flows", SWITCH),
                             Map.entry("--frame-cipher", oneOf("auto", "aes-256-gcm", "secretbox")),
                             Map.entry("--huge-pages", SWITCH),
@@ -69,6 +70,13 @@ public final class TuningFlags {
 
     private static Rule lanes() {
         return new Rule("off, or 1 to 16", range(1, 16).accepts.or("off"::equals));
+    }
+
+    /** For sleeve alone there is {@code --datapath=sleeve}. */
+    private static Rule encryptedDatapath() {
+        return new Rule(
+                "esp, auto, or auto with a rate, like auto:500M",
+                text -> text.matches("esp|auto(:[1-9][0-9]{0,5}(\\.[0-9]{1,3})?[MG])?"));
     }
 
     private static Rule cpuList() {
