@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import weave.core.engine.Engine;
 import weave.core.engine.EngineQueue;
 import weave.core.engine.Lane;
@@ -201,6 +202,12 @@ final class ConductedLanes implements LaneWatch.Actions {
     /** Follows the demand, the proofs and the path's MTU. */
     void update(long nowNanos) {
         if (isAllowed && demand.isDue(nowNanos)) {
+            if (engine.queues().size() > 1) {
+                demand.sampleShort(
+                        sum(SleeveConnection::shortSent),
+                        sum(SleeveConnection::shortBacklogged),
+                        nowNanos);
+            }
             demand.sample(traffic(), nowNanos);
         }
         int classes = isAllowed ? demand.classes(nowNanos) : 0;
@@ -275,15 +282,14 @@ final class ConductedLanes implements LaneWatch.Actions {
         return sum;
     }
 
+    private long sum(ToLongFunction<SleeveConnection> counter) {
+        return counter.applyAsLong(main) + lanes.stream().mapToLong(counter).sum();
+    }
+
     private LaneDemand.Traffic traffic() {
-        long tcp = main.bulkSent(FlowHash.TCP);
-        long other = main.bulkSent(FlowHash.OTHER);
-        long received = 0;
-        for (SleeveConnection lane : lanes) {
-            tcp += lane.bulkSent(FlowHash.TCP);
-            other += lane.bulkSent(FlowHash.OTHER);
-            received += lane.bytesReceived();
-        }
+        long tcp = sum(lane -> lane.bulkSent(FlowHash.TCP));
+        long other = sum(lane -> lane.bulkSent(FlowHash.OTHER));
+        long received = lanes.stream().mapToLong(SleeveConnection::bytesReceived).sum();
         return new LaneDemand.Traffic(tcp, other, main.counters().bytesSent(), received);
     }
 

@@ -36,6 +36,7 @@ public final class Conductor implements Agent {
     private final List<Conducted> due = new ArrayList<>();
     private final FixedMtus fixedMtus = new FixedMtus();
     private final Engine engine;
+    private final Optional<LanePlacement> placement;
     private final EventRing events;
     private final Doorbell doorbell;
     private volatile FastDatapath fastDatapath;
@@ -47,6 +48,9 @@ public final class Conductor implements Agent {
 
     public Conductor(Engine engine) {
         this.engine = engine;
+        placement =
+                Optional.of(new LanePlacement(engine, System.nanoTime()))
+                        .filter(_ -> engine.hasSpreadingNic());
         events = engine.events();
         doorbell = engine.conductorDoorbell();
     }
@@ -248,6 +252,7 @@ public final class Conductor implements Agent {
         for (Conducted connection : due) {
             connection.onTimer(nowNanos);
         }
+        placement.ifPresent(lanes -> lanes.onTimer(nowNanos));
         int count = due.size();
         due.clear();
         return count;
@@ -270,6 +275,9 @@ public final class Conductor implements Agent {
         }
         for (Conducted connection : fastPaths.values()) {
             untilNanos = Math.min(untilNanos, connection.deadlineNanos());
+        }
+        if (placement.isPresent()) {
+            untilNanos = Math.min(untilNanos, placement.get().deadlineNanos());
         }
         long sleepNanos = Math.max(untilNanos, nowNanos) - nowNanos;
         // Rounded up, so that the conductor does not wake just before the time.

@@ -33,6 +33,7 @@ public final class EgressAgent implements Agent {
     private static final int HANDED_OVER_MAX = 256;
 
     private final MessageHandler onSpecial = this::onSpecial;
+    private final int batch;
     private final FrameBatch captured;
     private final CallState state;
     private final FramePort port;
@@ -59,7 +60,8 @@ public final class EgressAgent implements Agent {
     EgressAgent(AgentParts parts) {
         state = parts.egressState();
         port = parts.port();
-        captured = new FrameBatch(parts.tuning().captureBatch());
+        batch = parts.tuning().captureBatch();
+        captured = new FrameBatch(batch);
         memory = port.memory();
         routes = parts.routes();
         macs = parts.macs();
@@ -91,6 +93,7 @@ public final class EgressAgent implements Agent {
             forward(captured.offset(i), captured.length(i));
         }
         transmitter.flush();
+        transmitter.backlog(workCount >= batch);
         for (HandOverRing ring : handedOver) {
             ring.release();
         }

@@ -33,6 +33,8 @@ public final class Engine implements AutoCloseable {
     private final Helpers helpers;
     private final EngineQueue[] queues;
     private final HeartbeatSender heartbeats;
+    private final List<Connections<SleeveConnection>> connectionsOfAll;
+    private final boolean hasSpreadingNic;
     private final AtomicInteger localMtu = new AtomicInteger();
 
     /**
@@ -73,6 +75,8 @@ public final class Engine implements AutoCloseable {
             sleeves.add(new Connections<>());
             fastPaths.add(new Connections<>());
         }
+        connectionsOfAll = List.copyOf(sleeves);
+        hasSpreadingNic = count > 1 && !uplinks.isEmpty();
         QueueDoorbells doorbells = QueueDoorbells.of(count, tuning.threads());
         for (int i = 0; i < count; i++) {
             queues[i] =
@@ -85,7 +89,7 @@ public final class Engine implements AutoCloseable {
                             endpoints.get(i),
                             uplinks.isEmpty() ? null : uplinks.get(i),
                             routes,
-                            List.copyOf(sleeves),
+                            connectionsOfAll,
                             List.copyOf(fastPaths),
                             macs[i],
                             arps[i],
@@ -132,12 +136,23 @@ public final class Engine implements AutoCloseable {
         return queueOf(neighbour).connections().currentAcquire().byNeighbour(neighbour);
     }
 
+    /** Whether a NIC spreads datagrams over several queues, whatever their lanes. */
+    public boolean hasSpreadingNic() {
+        return hasSpreadingNic;
+    }
+
+    /** For each queue, the lanes that it sends on. */
+    public List<Connections<SleeveConnection>> connectionsOfAll() {
+        return connectionsOfAll;
+    }
+
     public ForwardingTable routes() {
         return routes;
     }
 
     /** Lets a connection send and receive from now on. Called by the conductor. */
     public void add(SleeveConnection connection) {
+        connection.owner().begin(PeerQueues.queueOf(connection.key(), queues.length));
         queueOf(connection.key()).connections().add(connection);
     }
 

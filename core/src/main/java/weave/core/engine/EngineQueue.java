@@ -132,7 +132,7 @@ public final class EngineQueue implements AutoCloseable {
                         vxlan,
                         localMtu,
                         tuning,
-                        allSources(rings.datagramsTo(number), tunnelReader, tuning.receiveBatch()),
+                        allSources(rings, tunnelReader, tuning.receiveBatch()),
                         sender,
                         tunnelWriter,
                         kernel.neighbours(),
@@ -189,10 +189,11 @@ public final class EngineQueue implements AutoCloseable {
     }
 
     private List<DatagramSource> allSources(
-            List<HandOverRing> rings, TcpTunnelReader tunnelReader, int batch) {
+            HandOverRings rings, TcpTunnelReader tunnelReader, int batch) {
         List<DatagramSource> all = new ArrayList<>(sources);
-        for (HandOverRing ring : rings) {
-            all.add(new HandedOverDatagrams(ring, batch));
+        List<HandOverRing> fromOthers = rings.datagramsTo(number);
+        for (int i = 0; i < fromOthers.size(); i++) {
+            all.add(new HandedOverDatagrams(fromOthers.get(i), i < number ? i : i + 1, batch));
         }
         all.add(tunnelReader);
         return all;

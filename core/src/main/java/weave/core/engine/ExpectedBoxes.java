@@ -38,7 +38,14 @@ final class ExpectedBoxes implements Crew.Work {
 
     /** Lets {@code opener} have what was opened before it asks. */
     FrameOpener expecting(SharedOpener ofConnection) {
-        return new Expecting(ofConnection);
+        return new Expecting(ofConnection, this);
+    }
+
+    /** Takes over the opener of a lane that has moved to this ingress; it may be {@code null}. */
+    void serve(FrameOpener of) {
+        if (of instanceof Expecting expecting) {
+            expecting.boxes = this;
+        }
     }
 
     /** Forgets the last message: the next one may lie in the same place. */
@@ -91,26 +98,30 @@ final class ExpectedBoxes implements Crew.Work {
         return opener.open(thread, buffer, offset + HEADER_LENGTH, boxLength, field);
     }
 
-    private final class Expecting implements FrameOpener {
+    private static final class Expecting implements FrameOpener {
         private final SharedOpener ofConnection;
 
-        Expecting(SharedOpener ofConnection) {
+        /** Those of the lane's {@link ReceivingOwner}. */
+        private ExpectedBoxes boxes;
+
+        Expecting(SharedOpener ofConnection, ExpectedBoxes boxes) {
+            this.boxes = boxes;
             this.ofConnection = ofConnection;
         }
 
         @Override
         public boolean open(MutableDirectBuffer of, int offset, int length, long sequenceField) {
-            int distance = offset - HEADER_LENGTH - first;
+            int distance = offset - HEADER_LENGTH - boxes.first;
             boolean wasOpened =
-                    count > 0
-                            && ofConnection == opener
-                            && of == buffer
+                    boxes.count > 0
+                            && ofConnection == boxes.opener
+                            && of == boxes.buffer
                             && distance >= 0
-                            && distance < count * segmentLength;
+                            && distance < boxes.count * boxes.segmentLength;
             if (!wasOpened) {
                 return ofConnection.open(of, offset, length, sequenceField);
             }
-            boolean isGenuine = genuine[distance / segmentLength];
+            boolean isGenuine = boxes.genuine[distance / boxes.segmentLength];
             if (isGenuine) {
                 ofConnection.opened(sequenceField);
             }

@@ -40,6 +40,10 @@ final class HandOver {
         this.state = state;
     }
 
+    int queue() {
+        return queue;
+    }
+
     /** Whether the connection to {@code hop} belongs to this agent's queue. */
     boolean isOwn(long hop) {
         return queues == 1 || ownerOf(hop) == queue;
@@ -58,7 +62,7 @@ final class HandOver {
      * The queue to which the connection to {@code hop} belongs. A frame without a next hop stays in
      * this queue, where it is counted.
      */
-    private int ownerOf(long hop) {
+    int ownerOf(long hop) {
         return hop == ForwardingSnapshot.NONE ? queue : PeerQueues.queueOf(hop, queues);
     }
 
@@ -133,14 +137,13 @@ final class HandOver {
      * @return false if there was no room for it
      */
     boolean datagram(
-            long neighbour,
+            int owner,
             SourceAddress source,
             int port,
             int trafficClass,
             DirectBuffer from,
             int offset,
             int length) {
-        int owner = ownerOf(neighbour);
         HandOverRing ring = rings[owner];
         int kind = HandOverRing.DATAGRAM;
         long details = HandedOverDatagrams.details(source.port(), port, trafficClass);

@@ -68,7 +68,10 @@ final class HandOverRings implements AutoCloseable {
         return datagrams[queue];
     }
 
-    /** All rings that lead to the ingress of a queue; none where datagrams are not handed over. */
+    /**
+     * All rings that lead to the ingress of a queue, in the order of the other queues; none where
+     * datagrams are not handed over.
+     */
     List<HandOverRing> datagramsTo(int queue) {
         List<HandOverRing> rings = new ArrayList<>();
         for (HandOverRing[] from : datagrams) {

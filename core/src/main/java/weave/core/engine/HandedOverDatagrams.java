@@ -12,6 +12,7 @@ import weave.core.udp.SourceAddress;
  */
 final class HandedOverDatagrams implements DatagramSource {
     private final HandOverRing ring;
+    private final int queue;
     private final int[] offsets;
     private final int[] lengths;
     private final SourceAddress[] sources;
@@ -20,9 +21,11 @@ final class HandedOverDatagrams implements DatagramSource {
 
     /**
      * @param ring which is not closed with this
+     * @param queue whose ingress writes to the ring
      * @param batch how many datagrams are taken at a time
      */
-    HandedOverDatagrams(HandOverRing ring, int batch) {
+    HandedOverDatagrams(HandOverRing ring, int queue, int batch) {
+        this.queue = queue;
         this.ring = ring;
         offsets = new int[batch];
         lengths = new int[batch];
@@ -30,6 +33,10 @@ final class HandedOverDatagrams implements DatagramSource {
         Arrays.setAll(sources, _ -> new SourceAddress());
         ports = new int[batch];
         trafficClasses = new int[batch];
+    }
+
+    int queue() {
+        return queue;
     }
 
     /** Packs the ports and the traffic class of a datagram into one field of the ring. */

@@ -1,5 +1,6 @@
 package weave.core.engine;
 
+import java.util.List;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.Agent;
 import weave.core.control.ForwardingSnapshot;
@@ -37,6 +38,8 @@ public final class IngressAgent implements Agent, RecordHandler {
 
     private final ForwardingTable routes;
     private final Connections<SleeveConnection> connections;
+    private final List<Connections<SleeveConnection>> connectionsOfAll;
+    private final int queue;
     private final MacTables macs;
     private final ArpTables arps;
     private final HandOver handOver;
@@ -77,6 +80,9 @@ public final class IngressAgent implements Agent, RecordHandler {
     private MutableDirectBuffer buffer;
     private Arrivals arrivals;
 
+    /** The queue whose socket has received the batch. */
+    private int arrivalQueue;
+
     // The datagram at hand.
     private SleeveConnection connection;
     private final SourceAddress source = new SourceAddress();
@@ -96,6 +102,8 @@ public final class IngressAgent implements Agent, RecordHandler {
         macs = parts.macs();
         arps = parts.arps();
         handOver = parts.fromIngress();
+        connectionsOfAll = parts.connectionsOfAll();
+        queue = handOver.queue();
         toIngresses = parts.toIngresses();
         boxes = parts.boxes();
         events = parts.events();
@@ -139,10 +147,9 @@ public final class IngressAgent implements Agent, RecordHandler {
         arrivals = arrivalsOf[number];
         arrivals.begin(snapshot, nowNanos);
         int received = receiver.receive();
-        // What other queues have handed over is for this one.
-        boolean mayBeForOthers = toIngresses != null && !(receiver instanceof HandedOverDatagrams);
+        arrivalQueue = receiver instanceof HandedOverDatagrams from ? from.queue() : queue;
         for (int i = 0; i < received; i++) {
-            if (!mayBeForOthers || !isForAnother(i)) {
+            if (toIngresses == null || !isForAnother(i)) {
                 accept(i);
             }
         }
@@ -151,38 +158,70 @@ public final class IngressAgent implements Agent, RecordHandler {
     }
 
     /**
-     * Whether a message was for another queue, to which it has been handed over. Messages in which
-     * the kernel has joined datagrams are for this queue: it has also steered them here.
+     * Whether a message was for another queue, to which its datagrams have been handed over. One
+     * that was handed over here goes on if its lane has moved since.
      */
     private boolean isForAnother(int index) {
         int offset = receiver.offset(index);
-        int length = receiver.length(index);
-        if (length < SleeveLayout.NAME_LENGTH || receiver.segmentLength(index) < length) {
+        int end = offset + receiver.length(index);
+        int segmentLength = Math.min(receiver.segmentLength(index), end - offset);
+        if (segmentLength < SleeveLayout.NAME_LENGTH) {
             return false;
         }
         receiver.source(index, source);
         int port = receiver.destinationPort(index);
-        long neighbour =
+        int owner =
                 port == vxlanPort
-                        ? vxlan.neighbourAt(source)
-                        : SleeveLayout.senderName(buffer, offset);
-        if (toIngresses.isOwn(neighbour)) {
+                        ? ownerOfVxlan(segmentLength < end - offset)
+                        : ownerOfLane(offset);
+        if (owner == queue) {
             return false;
         }
-        boolean taken =
-                toIngresses.datagram(
-                        neighbour,
-                        source,
-                        port,
-                        receiver.trafficClass(index),
-                        buffer,
-                        offset,
-                        length);
-        counters.increment(
-                taken
-                        ? DataplaneCounter.DATAGRAMS_HANDED_OVER
-                        : DataplaneCounter.DATAGRAM_HAND_OVER_OVERFLOW);
+        int trafficClass = receiver.trafficClass(index);
+        for (int at = offset; at < end; at += segmentLength) {
+            int length = Math.min(segmentLength, end - at);
+            counters.increment(
+                    toIngresses.datagram(owner, source, port, trafficClass, buffer, at, length)
+                            ? DataplaneCounter.DATAGRAMS_HANDED_OVER
+                            : DataplaneCounter.DATAGRAM_HAND_OVER_OVERFLOW);
+        }
         return true;
+    }
+
+    /** VXLAN has no state that needs an owner, so joined datagrams are not worth the copy. */
+    private int ownerOfVxlan(boolean isJoined) {
+        return isJoined || arrivalQueue != queue
+                ? queue
+                : toIngresses.ownerOf(vxlan.neighbourAt(source));
+    }
+
+    private int ownerOfLane(int offset) {
+        SleeveConnection lane = lookUp(SleeveLayout.senderName(buffer, offset));
+        return lane == null ? queue : lane.owner().resolve(queue);
+    }
+
+    private SleeveConnection lookUp(long sender) {
+        return toIngresses == null
+                ? table.byNeighbour(sender)
+                : connectionsOfAll
+                        .get(toIngresses.ownerOf(sender))
+                        .currentAcquire()
+                        .byNeighbour(sender);
+    }
+
+    /** The sender's lane; {@code null} unless this ingress may use its decoder. */
+    private SleeveConnection ownLane(long sender) {
+        SleeveConnection lane = lookUp(sender);
+        if (lane == null || toIngresses == null) {
+            return lane;
+        }
+        if (!lane.owner().is(queue)) {
+            return null;
+        }
+        if (boxes != null) {
+            boxes.serve(lane.opener());
+        }
+        return lane;
     }
 
     private void refreshSnapshot() {
@@ -229,7 +268,7 @@ public final class IngressAgent implements Agent, RecordHandler {
             return;
         }
         long neighbour = SleeveLayout.senderName(buffer, offset);
-        SleeveConnection expected = table.byNeighbour(neighbour);
+        SleeveConnection expected = ownLane(neighbour);
         if (expected != null) {
             boxes.open(expected.opener(), neighbour, buffer, offset, length, segmentLength);
         }
@@ -242,7 +281,7 @@ public final class IngressAgent implements Agent, RecordHandler {
         }
         long sender = SleeveLayout.senderName(buffer, offset);
         if (connection == null || connection.key() != sender) {
-            connection = table.byNeighbour(sender);
+            connection = ownLane(sender);
         }
         if (connection == null || !connection.receivesFrom(source)) {
             counters.increment(DataplaneCounter.RECEIVE_NO_CONNECTION);
@@ -253,7 +292,12 @@ public final class IngressAgent implements Agent, RecordHandler {
         int result = decoder.open(buffer, offset, length);
         if (result != SleeveDecoder.OK) {
             account(result, length);
-        } else if (!run.extend(connection, outerClass, buffer, offset, length)) {
+            return;
+        }
+        if (toIngresses != null) {
+            connection.owner().arrivedAt(arrivalQueue);
+        }
+        if (!run.extend(connection, outerClass, buffer, offset, length)) {
             account(decoder.deliver(buffer, offset, length, this), length);
         }
     }

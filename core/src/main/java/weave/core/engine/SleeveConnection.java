@@ -58,9 +58,15 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     /** Bytes of long frames, for each class of {@link FlowHash}. Written by egress. */
     private final AtomicLongArray bulkSent = new AtomicLongArray(FlowHash.CLASSES);
 
+    // Shorter frames, and those of them that egress took from a backlog. Written by egress.
+    private final AtomicLong shortSent = new AtomicLong();
+    private final AtomicLong shortBacklogged = new AtomicLong();
+
     // Of this lane alone. Written by ingress.
     private final AtomicLong datagramsReceived = new AtomicLong();
     private final AtomicLong bytesReceived = new AtomicLong();
+
+    private final ReceivingOwner owner = new ReceivingOwner();
 
     // What is still to be added to the counters. Used by egress only.
     private int uncountedDatagrams;
@@ -209,6 +215,10 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
         borrowedSocket.setRelease(socket);
     }
 
+    public ReceivingOwner owner() {
+        return owner;
+    }
+
     public SleevePath path() {
         return path;
     }
@@ -230,6 +240,16 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     /** Bytes that this lane has sent in long frames of a class of {@link FlowHash}. */
     public long bulkSent(int flowClass) {
         return bulkSent.getOpaque(flowClass);
+    }
+
+    /** The frames below {@link #BULK_LENGTH} that this lane has sent. */
+    public long shortSent() {
+        return shortSent.getOpaque();
+    }
+
+    /** Those of them that were sent while egress had a backlog. */
+    public long shortBacklogged() {
+        return shortBacklogged.getOpaque();
     }
 
     /** Of this lane alone; {@link #counters} has those of all. */
@@ -361,6 +381,14 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
         if (bucket != FlowHash.NONE) {
             int flowClass = bucket / FlowHash.BUCKETS;
             bulkSent.setOpaque(flowClass, bulkSent.getPlain(flowClass) + length);
+        }
+    }
+
+    /** Notes a shorter frame. */
+    void noteShort(boolean isBacklogged) {
+        shortSent.setOpaque(shortSent.getPlain() + 1);
+        if (isBacklogged) {
+            shortBacklogged.setOpaque(shortBacklogged.getPlain() + 1);
         }
     }
 

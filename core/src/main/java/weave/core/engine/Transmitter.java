@@ -54,6 +54,7 @@ final class Transmitter {
     private Connections.Table<SleeveConnection> table;
     private ForwardingSnapshot snapshot;
     private int localMtu;
+    private boolean isBacklogged;
     private int openCount;
     private long batch;
     private long datagramsSent;
@@ -84,6 +85,11 @@ final class Transmitter {
         table = connections.currentAcquire();
         fast.begin(current);
         tunnels.begin();
+    }
+
+    /** Sets whether the last duty cycle had a full batch. */
+    void backlog(boolean isFull) {
+        isBacklogged = isFull;
     }
 
     ForwardingSnapshot snapshot() {
@@ -171,6 +177,8 @@ final class Transmitter {
         }
         if (length >= SleeveConnection.BULK_LENGTH) {
             connection.noteBulk(buffer, offset, length);
+        } else {
+            connection.noteShort(isBacklogged);
         }
         int path = path(connection, buffer, offset, length);
         markOpen(connection, TrafficClass.of(buffer, offset, length));

@@ -1,5 +1,6 @@
 package weave.xdp.port;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,13 +18,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 import weave.core.contract.SleevePair;
-import weave.core.dataplane.Dataplane;
 import weave.core.engine.DataplaneCounter;
 import weave.core.engine.Limits;
 import weave.core.tuning.Tuning;
 import weave.core.udp.NextHopTable;
 import weave.core.udp.NextHops;
 import weave.core.udp.NextHops.NextHop;
+import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.xdp.program.XdpMode;
@@ -153,11 +154,22 @@ class XdpDataplaneTest {
         rightUplink.ifPresent(this::assertCarried);
         if (leftHasUplink && rightHasUplink && tuning.queues() > 1) {
             // Each sends by the queue of the other's name, which is not that of its own.
-            for (Dataplane side : List.of(pair.left(), pair.right())) {
-                long others = side.read(DataplaneCounter.DATAGRAMS_HANDED_OVER);
-                assertTrue(others > 1000, others + " handed over");
-            }
+            assertTrue(pair.right().read(DataplaneCounter.DATAGRAMS_HANDED_OVER) > 0);
+            Await.until(
+                    "the lane moves to where it arrives",
+                    LONG.multipliedBy(3),
+                    () -> shareHandedOver() < 0.01);
         }
+    }
+
+    private double shareHandedOver() {
+        long copied = -pair.right().read(DataplaneCounter.DATAGRAMS_HANDED_OVER);
+        long received = -pair.right().read(DataplaneCounter.DATAGRAMS_RECEIVED);
+        assertDoesNotThrow(
+                () -> TcpStream.assertCarried(left, right, "10.32.0.2", TCP_BYTES, LONG));
+        copied += pair.right().read(DataplaneCounter.DATAGRAMS_HANDED_OVER);
+        received += pair.right().read(DataplaneCounter.DATAGRAMS_RECEIVED);
+        return (double) copied / received;
     }
 
     private void assertCarried(XdpUplink uplink) {

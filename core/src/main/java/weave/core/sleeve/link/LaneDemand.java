@@ -1,12 +1,13 @@
 package weave.core.sleeve.link;
 
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import weave.core.frame.FlowHash;
 
 /**
- * Decides for each class of {@link FlowHash} whether its flows are spread over lanes. Only bulk
- * traffic gains by them: small frames on one lane share datagrams, and on many they cannot. Used by
- * one thread.
+ * Decides for each class of {@link FlowHash} whether its flows are spread over lanes. Bulk traffic
+ * gains by them. Small frames share datagrams on one lane, so they are spread only when they
+ * saturate its queue. Used by one thread.
  */
 public final class LaneDemand {
     /** Far below any per-flow limit, and a hundred times the cost of the probes. */
@@ -19,6 +20,14 @@ public final class LaneDemand {
 
     /** A host that receives so much more than it sends is acknowledging a stream. */
     private static final int RECEIVER_RATIO = 8;
+
+    /** Small frames a second that saturate the sender's queue, if most wait in a backlog. */
+    private static final long BACKLOGGED_FRAMES = 20_000;
+
+    /**
+     * Small frames a second that may saturate the receiver's queue, which the sender cannot see.
+     */
+    private static final long SATURATING_FRAMES = 250_000;
 
     /**
      * A connection's counters, in bytes.
@@ -33,6 +42,8 @@ public final class LaneDemand {
     private final long[] spreadUntil = {Long.MIN_VALUE, Long.MIN_VALUE};
     private Traffic last = new Traffic(0, 0, 0, 0);
     private long sampledNanos;
+    private long shortSent;
+    private long shortBacklogged;
 
     public LaneDemand(long nowNanos) {
         sampledNanos = nowNanos;
@@ -41,6 +52,23 @@ public final class LaneDemand {
     /** Whether the last sample is old enough for another. */
     public boolean isDue(long nowNanos) {
         return nowNanos - sampledNanos >= SAMPLE_NANOS;
+    }
+
+    /**
+     * For a host with several queues, before {@link #sample}.
+     *
+     * @param sent the connection's count of small frames
+     * @param backlogged those of them that egress took from a backlog
+     */
+    public void sampleShort(long sent, long backlogged, long nowNanos) {
+        double seconds = (nowNanos - sampledNanos) / 1e9;
+        double rate = (sent - shortSent) / seconds;
+        double waiting = (backlogged - shortBacklogged) / seconds;
+        if (rate >= SATURATING_FRAMES || waiting >= Math.max(BACKLOGGED_FRAMES, rate / 2)) {
+            Arrays.fill(spreadUntil, nowNanos + HOLD_NANOS);
+        }
+        shortSent = sent;
+        shortBacklogged = backlogged;
     }
 
     public void sample(Traffic now, long nowNanos) {

@@ -30,4 +30,20 @@ class LaneDemandTest {
         assertEquals(classes, demand.classes(60 * SECOND), what);
         assertEquals(0, demand.classes(61 * SECOND), what);
     }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "the sender keeps up, 200000, 30000, 0",
+        "a few bursts, 5000, 5000, 0",
+        "the sender has a backlog, 60000, 50000, 3",
+        "more than the receiver's queue may take, 300000, 0, 3",
+    })
+    void shouldSpreadSmallFramesWhenTheySaturateAQueue(
+            String what, long sent, long backlogged, int classes) {
+        LaneDemand demand = new LaneDemand(0);
+
+        demand.sampleShort(sent, backlogged, SECOND);
+
+        assertEquals(classes, demand.classes(60 * SECOND), what);
+    }
 }
