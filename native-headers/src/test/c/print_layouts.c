@@ -1546,9 +1546,14 @@ static void print_linux_ethtool(void)
     STRUCT(ethtool_ringparam);
     FIELD(ethtool_ringparam, cmd);
     FIELD(ethtool_ringparam, rx_pending);
+    STRUCT(ethtool_channels);
+    FIELD(ethtool_channels, cmd);
+    FIELD(ethtool_channels, max_tx);
+    FIELD(ethtool_channels, max_combined);
     CONSTANT(SIOCETHTOOL);
     CONSTANT(ETHTOOL_GRINGPARAM);
     CONSTANT(ETHTOOL_GFLAGS);
+    CONSTANT(ETHTOOL_GCHANNELS);
     CONSTANT(ETH_FLAG_RXVLAN);
 }
 

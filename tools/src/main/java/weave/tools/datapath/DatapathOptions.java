@@ -1,6 +1,7 @@
 package weave.tools.datapath;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import weave.tools.datapath.DatapathSettings.Choice;
 import weave.tools.datapath.uplink.UplinkMode;
 import weave.tools.datapath.uplink.UplinkSettings;
 import weave.tools.host.OdpNames;
+import weave.xdp.port.XdpUplinkConfig;
 
 /** The flags about the fast datapath, as they were given; {@code null} if not. */
 public final class DatapathOptions implements FlagGroup<DatapathSettings> {
@@ -28,6 +30,8 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
     private static final Duration ESP_REKEY_MAX = Duration.ofHours(24);
     private static final int TABLE_SIZE_MIN = 1 << 10;
     private static final int TABLE_SIZE_MAX = 1 << 23;
+    private static final int XDP_MEGABYTES_MIN = 32;
+    private static final int XDP_MEGABYTES_MAX = 16_384;
     private static final long THRESHOLD_MIN = 1_000_000;
     private static final Pattern THRESHOLD =
             Pattern.compile("(?i)auto:([0-9]{1,6}(?:\\.[0-9]{1,3})?)([MG])(?:bit(?:/s)?)?");
@@ -52,8 +56,8 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             names = "--uplink",
             paramLabel = "<interface>",
             description =
-                    "NIC for AF_XDP; --datapath=auto uses it only with zero copy. [for xdp, the"
-                            + " default route's NIC]")
+                    "NIC for AF_XDP. With --datapath=vxlan it carries only sleeve; auto uses it"
+                            + " only with zero copy. [for xdp, the default route's NIC]")
     String uplink;
 
     @Option(
@@ -68,6 +72,14 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             description =
                     "AF_XDP buffer size; with 2048, igb truncates frames. [safe for every driver]")
     String xdpChunkSize;
+
+    @Option(
+            names = "--xdp-memory",
+            paramLabel = "<MB>",
+            description =
+                    "Budget for AF_XDP's packet memory; UDP sockets serve further NIC queues."
+                            + " [256]")
+    String xdpMemory;
 
     @Option(
             names = "--xdp-force",
@@ -190,17 +202,15 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
     private Optional<UplinkSettings> uplink(Choice choice) {
         boolean isNamed = !Arguments.isEmpty(uplink);
         boolean hasChunkSize = !Arguments.isEmpty(xdpChunkSize);
-        boolean isMore = !Arguments.isEmpty(xdpMode) || xdpForce || hasChunkSize;
         boolean isAuto = choice == Choice.AUTO;
-        if (choice != Choice.XDP && !(isAuto && isNamed)) {
-            if (isNamed || isMore) {
-                String flag =
-                        isNamed
-                                ? "--uplink"
-                                : xdpForce
-                                        ? "--xdp-force"
-                                        : hasChunkSize ? "--xdp-chunk-size" : "--xdp-mode";
-                throw new UsageException(flag + against(choice) + ": requires --datapath=xdp");
+        if (choice != Choice.XDP && !(isNamed && (isAuto || choice == Choice.VXLAN))) {
+            Optional<String> flag = firstUplinkFlag();
+            if (flag.isPresent()) {
+                throw new UsageException(
+                        flag.get()
+                                + (choice == Choice.VXLAN
+                                        ? " with --datapath=vxlan requires --uplink"
+                                        : against(choice) + ": requires --datapath=xdp"));
             }
             return Optional.empty();
         }
@@ -218,7 +228,29 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
                         isAuto ? Optional.of(UplinkMode.ZERO_COPY) : mode,
                         mode.isPresent(),
                         hasChunkSize ? chunkSize(xdpChunkSize) : 0,
+                        megabytes(xdpMemory),
                         xdpForce));
+    }
+
+    private Optional<String> firstUplinkFlag() {
+        Map<String, Boolean> isGiven = new LinkedHashMap<>();
+        isGiven.put("--uplink", !Arguments.isEmpty(uplink));
+        isGiven.put("--xdp-force", xdpForce);
+        isGiven.put("--xdp-chunk-size", !Arguments.isEmpty(xdpChunkSize));
+        isGiven.put("--xdp-mode", !Arguments.isEmpty(xdpMode));
+        isGiven.put("--xdp-memory", !Arguments.isEmpty(xdpMemory));
+        return isGiven.keySet().stream().filter(isGiven::get).findFirst();
+    }
+
+    private static int megabytes(String given) {
+        if (Arguments.isEmpty(given)) {
+            return XdpUplinkConfig.MEGABYTES_DEFAULT;
+        }
+        int megabytes = given.matches("[0-9]{1,5}") ? Integer.parseInt(given) : 0;
+        if (megabytes < XDP_MEGABYTES_MIN || megabytes > XDP_MEGABYTES_MAX) {
+            throw Arguments.wrong("--xdp-memory", given, "megabytes from 32 to 16384, like 512");
+        }
+        return megabytes;
     }
 
     private static int chunkSize(String given) {

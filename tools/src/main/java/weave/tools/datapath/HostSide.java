@@ -138,7 +138,7 @@ public record HostSide(
         NodeDatapath datapath =
                 bridge instanceof WeaveBridge
                         ? NodeDatapath.onBridge(
-                                monitor, config, self, tap, uplink.uplink().isPresent())
+                                monitor, config, self, tap, uplink.replacesKernel(config))
                         : NodeDatapath.inPlaceOfBridge(monitor, config, tap);
         LOG.log(Level.INFO, "Bridge type is " + datapath.type().text());
         closer.add(datapath.bypass());

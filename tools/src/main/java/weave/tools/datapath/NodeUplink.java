@@ -88,7 +88,8 @@ public record NodeUplink(Optional<HostUplink> uplink, String reason) {
         if (uplink.isPresent()) {
             watch(services, "uplink", uplink.get()::trouble);
             watch(services, ServiceReport.UPLINK_LOSS, uplink.get()::loss);
-        } else if (config.datapath().choice() == DatapathSettings.Choice.XDP && !reason.isEmpty()) {
+        } else if (config.datapath().choice() != DatapathSettings.Choice.AUTO
+                && !reason.isEmpty()) {
             watch(services, "uplink", () -> Optional.of("not used: " + reason));
         }
     }
@@ -119,6 +120,9 @@ public record NodeUplink(Optional<HostUplink> uplink, String reason) {
 
     /** With whom frames go in VXLAN. */
     private static String vxlan(DatapathConfig config, boolean isEncrypted) {
+        if (isBesideKernel(config)) {
+            return "carried by the kernel; AF_XDP carries sleeve";
+        }
         if (!config.datapath().fastdp()) {
             return "off, as configured";
         }
@@ -138,13 +142,23 @@ public record NodeUplink(Optional<HostUplink> uplink, String reason) {
                 .orElse(reason.isEmpty() ? Map.of() : UplinkReport.absent(reason));
     }
 
-    /** Whether VXLAN is user space's: the kernel carries nothing beside an uplink. */
+    /** Whether the host goes without a kernel datapath because of it. */
+    boolean replacesKernel(DatapathConfig config) {
+        return uplink.isPresent() && !isBesideKernel(config);
+    }
+
+    private static boolean isBesideKernel(DatapathConfig config) {
+        return config.datapath().choice() == DatapathSettings.Choice.VXLAN;
+    }
+
+    /** Whether user space receives VXLAN. */
     public boolean takesVxlan(DatapathConfig config) {
         return uplink.isPresent() && isForVxlan(config);
     }
 
     private static boolean isForVxlan(DatapathConfig config) {
         return config.datapath().fastdp()
+                && !isBesideKernel(config)
                 && NodeDatapath.isPortAbove(config)
                 && (!config.node().isEncrypted() || hasTrustedSubnets(config));
     }

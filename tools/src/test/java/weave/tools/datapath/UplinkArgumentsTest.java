@@ -29,7 +29,8 @@ class UplinkArgumentsTest {
         assertEquals(DatapathSettings.Choice.XDP, plain.choice());
         assertEquals(
                 Optional.of(
-                        new UplinkSettings(Optional.empty(), Optional.empty(), false, 0, false)),
+                        new UplinkSettings(
+                                Optional.empty(), Optional.empty(), false, 0, 256, false)),
                 plain.uplink());
         assertEquals(
                 Optional.of(
@@ -38,10 +39,11 @@ class UplinkArgumentsTest {
                                 Optional.of(UplinkMode.GENERIC),
                                 true,
                                 2048,
+                                512,
                                 true)),
                 parse(
                                 "--datapath=xdp --uplink=eth0 --xdp-mode=generic --xdp-force"
-                                        + " --xdp-chunk-size=2048")
+                                        + " --xdp-chunk-size=2048 --xdp-memory=512")
                         .uplink());
         assertTrue(plain.fastdp());
         DatapathSettings sleeveAlone = parse("--datapath=xdp --no-fastdp");
@@ -59,8 +61,20 @@ class UplinkArgumentsTest {
                                 Optional.of(UplinkMode.ZERO_COPY),
                                 false,
                                 0,
+                                256,
                                 false)),
                 parse("--uplink=eth0").uplink());
+    }
+
+    @Test
+    void shouldKeepTheKernelDatapathWhenVxlanHasAnUplink() {
+        DatapathSettings beside = parse("--datapath=vxlan --uplink=eth0");
+        assertEquals(DatapathSettings.Choice.VXLAN, beside.choice());
+        assertEquals(
+                Optional.of(
+                        new UplinkSettings(
+                                Optional.of("eth0"), Optional.empty(), false, 0, 256, false)),
+                beside.uplink());
     }
 
     @ParameterizedTest
@@ -70,8 +84,11 @@ class UplinkArgumentsTest {
                 "--uplink=eth0 --datapath=sleeve"
                         + " | --uplink contradicts --datapath=sleeve: requires --datapath=xdp",
                 "--xdp-mode=copy                 | --xdp-mode: requires --datapath=xdp",
-                "--xdp-force --datapath=vxlan | --xdp-force contradicts --datapath=vxlan: requires"
-                        + " --datapath=xdp",
+                "--xdp-force --datapath=vxlan | --xdp-force with --datapath=vxlan requires"
+                        + " --uplink",
+                "--xdp-memory=512 | --xdp-memory: requires --datapath=xdp",
+                "--datapath=xdp --xdp-memory=1G | --xdp-memory: \"1G\": want megabytes from 32 to"
+                        + " 16384, like 512",
                 "--uplink=eth0 --no-fastdp"
                         + " | --uplink contradicts --no-fastdp: requires --datapath=xdp",
                 "--xdp-chunk-size=2048 | --xdp-chunk-size: requires --datapath=xdp",

@@ -1,19 +1,23 @@
 package weave.tools.hosts;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 
-/** Has the kernel decrypt ESP during GRO, before netfilter sees it. The modules stay until the lab's kernel ends, as it refuses to unload them; they change reception only on links with GRO. */
+/**
+ * Has the kernel decrypt ESP during GRO, before netfilter sees it. The modules stay until the lab's
+ * kernel ends, as it refuses to unload them; they change reception only on links with GRO.
+ */
 final class EspOffload implements BeforeAllCallback {
     @Override
     public void beforeAll(ExtensionContext context) throws IOException, InterruptedException {
-        Process modprobe = new ProcessBuilder("modprobe", "--all", "esp4_offload", "esp6_offload").inheritIO().start();
+        Process modprobe =
+                new ProcessBuilder("modprobe", "--all", "esp4_offload", "esp6_offload")
+                        .inheritIO()
+                        .start();
         assertEquals(0, modprobe.waitFor(), "the kernel has the offload modules");
     }
 

@@ -2,16 +2,19 @@ package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
@@ -255,7 +258,7 @@ abstract class ZeroCopyCases {
         assertNoStepDown();
     }
 
-    /** The flood uses up the fill ring; that is overload, not a fault of the driver. */
+    /** The flood fills the RX ring; that is overload, and the host's own traffic passes it. */
     @Soak
     @Test
     void shouldKeepZeroCopyWhenTheDaemonAndTheLinkStopForAWhile() throws Exception {
@@ -266,18 +269,22 @@ abstract class ZeroCopyCases {
             DatagramPacket junk =
                     new DatagramPacket(new byte[100], 100, new InetSocketAddress(GUEST, 6783));
             Await.until(
-                    "the fill ring runs empty",
+                    "the RX ring overflows",
                     Guest.SOON,
                     () -> {
                         flood(socket, junk);
-                        return guest.run("ss --xdp -ae | grep -q 'fill ring empty:[1-9]'").exit()
+                        return guest.run(
+                                                "ss --xdp -ae | grep -q 'rx queue"
+                                                        + " full:[1-9][0-9][0-9][0-9]'")
+                                        .exit()
                                 == 0;
                     });
+            assertHostReceivesOnAllQueues();
         } finally {
             guest.run("kill -CONT $(cat /run/weaved.pid)").orFail();
         }
         assertHostReceivesFramesUpTo(Lab.ETHERNET_MTU);
-        assertTrue(uplink().at("/KernelDrops/FillRingEmpty").asLong() > 0);
+        assertTrue(uplink().at("/KernelDrops/RxRingFull").asLong() > 0);
 
         guest.run("ip link set eth0 down").orFail();
         awaitUplink("/Uplink", "eth0, the kernel's sockets carry: eth0 is down or gone");
@@ -285,6 +292,21 @@ abstract class ZeroCopyCases {
         awaitUplink("/Uplink", "eth0, in use");
         assertContainersExchangeTraffic();
         assertNoStepDown();
+    }
+
+    /** RSS spreads TCP by ports, so one of these connections shares the flooded queue. */
+    private void assertHostReceivesOnAllQueues() {
+        for (int i = 0; i < 20; i++) {
+            assertThrows(
+                    ConnectException.class,
+                    () -> {
+                        try (Socket socket = peer.namespace().call(Socket::new)) {
+                            socket.connect(
+                                    new InetSocketAddress(GUEST, 9), (int) Host.SOON.toMillis());
+                        }
+                    },
+                    "the guest refuses the connection");
+        }
     }
 
     private static void flood(DatagramSocket socket, DatagramPacket packet) {

@@ -64,7 +64,7 @@ class ZeroCopyIT extends ZeroCopyCases {
         awaitUplink("/CardQueues", "4");
         awaitAllQueuesServed();
         guest.run("ethtool -G eth0 rx 2048").orFail();
-        guest.await("[ $(ss --xdp -ae | grep -c 'fr(entries:4096') = 4 ]");
+        guest.await("[ $(ss --xdp -ae | grep -c 'fr(entries:8192') = 4 ]");
         assertContainersExchangeTraffic();
         assertZeroCopy(true);
         assertNoStepDown();

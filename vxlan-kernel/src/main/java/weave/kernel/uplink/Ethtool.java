@@ -3,10 +3,12 @@ package weave.kernel.uplink;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
+import java.util.OptionalInt;
 import weave.linux.call.CallState;
 import weave.linux.call.FileDescriptor;
 import weave.linux.call.Files;
 import weave.linux.call.Sockets;
+import weave.linux.socket.EthtoolChannels;
 import weave.linux.socket.EthtoolConstants;
 import weave.linux.socket.EthtoolRingparam;
 import weave.linux.socket.EthtoolValue;
@@ -25,6 +27,20 @@ public final class Ethtool {
             MemorySegment rings = arena.allocate(EthtoolRingparam.LAYOUT);
             EthtoolRingparam.cmd(rings, 0, EthtoolConstants.ETHTOOL_GRINGPARAM);
             return request(arena, device, rings) ? EthtoolRingparam.rx_pending(rings, 0) : 0;
+        }
+    }
+
+    /** Returns the most channels that can send; empty if the driver does not report it. */
+    public static OptionalInt channelsMax(String device) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment channels = arena.allocate(EthtoolChannels.LAYOUT);
+            EthtoolChannels.cmd(channels, 0, EthtoolConstants.ETHTOOL_GCHANNELS);
+            return request(arena, device, channels)
+                    ? OptionalInt.of(
+                            Math.max(
+                                    EthtoolChannels.max_combined(channels, 0),
+                                    EthtoolChannels.max_tx(channels, 0)))
+                    : OptionalInt.empty();
         }
     }
 

@@ -19,28 +19,41 @@ public final class XdpFeatures {
     private static final int NETDEV_A_DEV_IFINDEX = 1;
     private static final int NETDEV_A_DEV_XDP_FEATURES = 3;
     private static final long NETDEV_XDP_ACT_XSK_ZEROCOPY = 8;
+    private static final int NETDEV_A_DEV_XSK_FEATURES = 6;
+    private static final long NETDEV_XSK_FLAGS_TX_CHECKSUM = 2;
 
     private XdpFeatures() {}
 
     /** Whether the driver has AF_XDP zero copy; empty if the kernel does not report it. */
     public static Optional<Boolean> hasZeroCopy(int interfaceIndex) {
+        return has(interfaceIndex, NETDEV_A_DEV_XDP_FEATURES, NETDEV_XDP_ACT_XSK_ZEROCOPY);
+    }
+
+    /** Whether the driver completes checksums of zero-copy frames; reported from Linux 6.8. */
+    public static boolean completesChecksums(int interfaceIndex) {
+        return has(interfaceIndex, NETDEV_A_DEV_XSK_FEATURES, NETDEV_XSK_FLAGS_TX_CHECKSUM)
+                .orElse(false);
+    }
+
+    private static Optional<Boolean> has(int interfaceIndex, int attribute, long flag) {
         try (GenericSocket socket = new GenericSocket()) {
             return socket.family("netdev")
-                    .flatMap(family -> features(socket, family, interfaceIndex))
-                    .map(features -> (features & NETDEV_XDP_ACT_XSK_ZEROCOPY) != 0);
+                    .flatMap(family -> features(socket, family, interfaceIndex, attribute))
+                    .map(features -> (features & flag) != 0);
         } catch (LinuxException _) {
             return Optional.empty();
         }
     }
 
-    private static Optional<Long> features(GenericSocket socket, GenericFamily family, int index) {
+    private static Optional<Long> features(
+            GenericSocket socket, GenericFamily family, int index, int attribute) {
         RequestWriter request =
                 family.request(NETDEV_CMD_DEV_GET, NETDEV_FAMILY_VERSION, 0)
                         .putInt(NETDEV_A_DEV_IFINDEX, index);
         for (NetlinkMessage message : socket.request("read XDP features", request)) {
             AttributeReader attributes = message.attributes(Genlmsghdr.SIZE);
             while (attributes.next()) {
-                if (attributes.type() == NETDEV_A_DEV_XDP_FEATURES) {
+                if (attributes.type() == attribute) {
                     return Optional.of(attributes.asLong());
                 }
             }

@@ -74,7 +74,7 @@ final class FrameSender {
     private long bytesSent;
 
     /**
-     * @param socket opened with {@code needsWakeup}
+     * @param socket without {@code needsWakeup}, its TX ring asks for a wake-up all the time
      * @param umem needs {@link Umem#hasMetadata metadata} for the checksum offload
      */
     FrameSender(XdpSocket socket, Umem umem, FramePool pool, int sourcePort) {

@@ -20,18 +20,10 @@ import weave.xdp.socket.XdpSocketConfig;
  * q serves the queues q, q + n, q + 2n and so on of every NIC, and sends by queue q of one NIC. It
  * has its own sockets and memory. Its methods are cold, and for the control thread.
  *
- * <p>The memory has address space for all queues that the NICs can be given. Only the part in use
- * is registered with the kernel, and takes pages.
+ * <p>Within its budget, the memory has address space for all queues that the NICs can be given.
+ * Only the part in use is registered with the kernel, and takes pages.
  */
 public final class UplinkShare implements Uplink {
-    private static final int RECEIVE_FRAMES_MIN = 2048;
-
-    /** With zero copy the NIC's ring holds frames; so many more absorb bursts. */
-    private static final int FRAMES_BEYOND_NIC = 1024;
-
-    /** Offsets are ints, so the memory stays well below 2 GiB. */
-    private static final int RECEIVE_BYTES_MAX = 3 << 29;
-
     /**
      * The length of the jumbo frames that most cards can receive. The MTU may be raised so far
      * without new memory.
@@ -46,9 +38,7 @@ public final class UplinkShare implements Uplink {
     private final NextHopTable nextHops;
     private final int frameSize;
     private final int joinedLengthMax;
-    private final int socketsMax;
-    private final int receiveFramesMax;
-    private final int sendFrames;
+    private final ShareMemory memory;
     private final Umem umem;
     private final FramePool receivePool;
     private final FramePool sendPool;
@@ -90,35 +80,14 @@ public final class UplinkShare implements Uplink {
             atFirst += queuesOf(nic.queues());
             possible += queuesOf(Math.max(nic.queues(), nic.queuesMax()));
         }
-        int framesEach = framesPerSocket(config) + config.batch();
-        int limit = Math.min(Umem.SOCKETS_MAX, RECEIVE_BYTES_MAX / frameSize / framesEach);
-        // Huge pages are taken at once, so nothing is reserved in them.
-        socketsMax = Math.min(config.hugePages() ? atFirst : possible, limit);
-        receiveFramesMax = socketsMax * framesEach;
-        // Each NIC that loses its link may keep a TX ring of frames.
-        sendFrames = (1 + config.nics().size()) * FrameSender.WAITING_MAX;
-        int blockFrames =
-                XdpTarget.blockFrames(config.blockLength(), frameSize)
-                        + socketsMax
-                                * XdpSource.blockFrames(config.batch(), joinedLengthMax, frameSize);
-        int frames = receiveFramesMax + sendFrames + blockFrames;
-        umem = new Umem(frames, frameSize, config.hugePages(), config.metadata());
+        int joinFrames = XdpSource.blockFrames(config.batch(), joinedLengthMax, frameSize);
+        memory = ShareMemory.plan(config, frameSize, atFirst, possible, joinFrames);
+        umem = new Umem(memory.frames(), frameSize, config.hugePages(), config.metadata());
         umem.registerOnlyTaken();
-        sendPool = umem.pool(sendFrames);
+        sendPool = umem.pool(memory.sendFrames());
         receivePool = umem.pool(0);
-        fds = new StableDescriptor[Math.min(socketsMax, atFirst + 1)];
+        fds = new StableDescriptor[Math.min(memory.socketsMax(), atFirst + 1)];
         Arrays.setAll(fds, _ -> new StableDescriptor());
-    }
-
-    /** Returns how many frames a socket's fill ring gets. */
-    static int framesPerSocket(XdpUplinkConfig config) {
-        int frames = RECEIVE_FRAMES_MIN;
-        if (config.copyMode() != CopyMode.COPY) {
-            for (XdpNic nic : config.nics()) {
-                frames = Math.max(frames, nic.ringSize() + FRAMES_BEYOND_NIC);
-            }
-        }
-        return frames;
     }
 
     /** Returns how many queues this share serves of a NIC that has {@code queues} queues. */
@@ -145,8 +114,8 @@ public final class UplinkShare implements Uplink {
         for (XdpNic nic : now.nics()) {
             wanted += queuesOf(nic.queues());
         }
-        int count = Math.min(wanted, socketsMax);
-        int frames = Math.min(receiveFramesMax, count * (framesPerSocket(now) + now.batch()));
+        int count = memory.sockets(now, wanted);
+        int frames = count * memory.framesPerSocket(now);
         if (frames > receiveFrames) {
             umem.grow(receivePool, frames - receiveFrames);
             receiveFrames = frames;
@@ -177,11 +146,18 @@ public final class UplinkShare implements Uplink {
      * A queue that was added after attaching never gets zero copy. virtio-net removes such queues
      * with the program, then fails to release their buffer pools, and the kernel later crashes on
      * the freed memory. Closing in the right order would not help when the daemon is killed.
+     *
+     * <p>Zero copy goes without {@code need_wakeup}: with it, Intel's drivers stop at a packet for
+     * a full RX ring, and receive nothing behind it until the daemon continues.
      */
     private XdpSocketConfig socket(XdpNic nic, int queue, boolean isAdded) {
+        CopyMode mode = isAdded ? CopyMode.COPY : config.copyMode();
         return XdpSocketConfig.of(nic.name(), nic.index(), queue)
-                .withRingSize(Integer.highestOneBit(2 * framesPerSocket(config) - 1))
-                .withCopyMode(isAdded ? CopyMode.COPY : config.copyMode())
+                .withRingSizes(
+                        memory.ringSize(),
+                        Integer.highestOneBit(2 * memory.framesPerSocket(config) - 1))
+                .withCopyMode(mode)
+                .withNeedsWakeup(mode == CopyMode.COPY)
                 .withMultiBuffer(config.needsMultiBuffer(frameSize))
                 .withBusyPollBudget(config.pollsBusily() ? config.batch() : 0);
     }
@@ -299,7 +275,7 @@ public final class UplinkShare implements Uplink {
     }
 
     int framesMissing() {
-        return receiveFrames + sendFrames - receivePool.count() - sendPool.count();
+        return receiveFrames + memory.sendFrames() - receivePool.count() - sendPool.count();
     }
 
     long framesLent() {

@@ -28,6 +28,7 @@ import weave.xdp.socket.CopyMode;
  * @param batch the number of frames that are received at a time
  * @param blockLength the length in bytes of the block for datagrams that do not fit into a frame,
  *     or for which no frame is free
+ * @param megabytesMax the budget for the frames of all shares
  */
 public record XdpUplinkConfig(
         List<XdpNic> nics,
@@ -44,7 +45,10 @@ public record XdpUplinkConfig(
         boolean hugePages,
         boolean pollsBusily,
         int batch,
-        int blockLength) {
+        int blockLength,
+        int megabytesMax) {
+    public static final int MEGABYTES_DEFAULT = 256;
+
     public XdpUplinkConfig {
         nics = List.copyOf(nics);
         vlan = List.copyOf(vlan);
@@ -81,7 +85,8 @@ public record XdpUplinkConfig(
                 hugePages,
                 pollsBusily,
                 batch,
-                blockLength);
+                blockLength,
+                MEGABYTES_DEFAULT);
     }
 
     /** Tells whether packets may need several chunks of this size. */

@@ -5,7 +5,7 @@ package weave.xdp.socket;
  * slots since the socket was opened and wrap around, so only differences have a meaning.
  *
  * @param fillNeedsWakeup whether the driver waits to be woken before it takes frames to receive
- *     into
+ *     into; always true for zero copy without {@code need_wakeup}, where it does not say
  */
 public record RingIndices(
         int fillProducer,

@@ -70,6 +70,7 @@ public final class XdpSocket implements AutoCloseable {
     private final RxRing rx;
     private final TxRing tx;
     private final boolean zeroCopy;
+    private final boolean usesWakeup;
     private final boolean pollsBusily;
     private final boolean multiBuffer;
     private final MemorySegment pollfd = Arena.ofAuto().allocate(Pollfd.LAYOUT);
@@ -90,6 +91,7 @@ public final class XdpSocket implements AutoCloseable {
         this.umem = umem;
         this.pool = pool;
         pollsBusily = config.busyPollBudget() > 0;
+        usesWakeup = config.needsWakeup();
         multiBuffer = config.multiBuffer();
         SocketSetup setup = new SocketSetup(config, receiveState);
         file = setup.socket();
@@ -106,7 +108,12 @@ public final class XdpSocket implements AutoCloseable {
             int size = config.ringSize();
             fill =
                     new FillRing(
-                            map(0, RingPlace.fill(offsets), size, FillRing.SLOT_LENGTH), receiving);
+                            map(
+                                    0,
+                                    RingPlace.fill(offsets),
+                                    config.fillSize(),
+                                    FillRing.SLOT_LENGTH),
+                            receiving);
             completion =
                     new CompletionRing(
                             map(1, RingPlace.completion(offsets), size, CompletionRing.SLOT_LENGTH),
@@ -230,7 +237,7 @@ public final class XdpSocket implements AutoCloseable {
      */
     public void wakeIfPending() {
         RingIndices now = indices();
-        if (now.fillNeedsWakeup()) {
+        if (mappings[0].needsWakeup()) {
             Datagrams.recvfrom(new CallState(), fd(), 0, 0, SocketConstants.MSG_DONTWAIT, 0, 0);
         }
         if (now.uncompleted() > 0) {
@@ -256,7 +263,7 @@ public final class XdpSocket implements AutoCloseable {
                 txConsumer,
                 completionProducer,
                 completionConsumer,
-                mappings[0].needsWakeup());
+                usesWakeup ? mappings[0].needsWakeup() : zeroCopy);
     }
 
     /** The number of frames that were ever lent to the kernel. */

@@ -7,7 +7,8 @@ package weave.xdp.socket;
  * @param interfaceIndex the interface's index, in the network namespace of the thread that opens
  *     the socket
  * @param queue the number of the interface's queue, from 0
- * @param ringSize the number of slots in each of the four rings: a power of two
+ * @param ringSize the number of slots in the RX, TX and completion rings: a power of two
+ * @param fillSize the same for the fill ring
  * @param copyMode whether the kernel may or must copy frames
  * @param needsWakeup whether the kernel may sleep until it is woken; if not, it keeps looking for
  *     frames by itself
@@ -20,6 +21,7 @@ public record XdpSocketConfig(
         int interfaceIndex,
         int queue,
         int ringSize,
+        int fillSize,
         CopyMode copyMode,
         boolean needsWakeup,
         boolean multiBuffer,
@@ -28,8 +30,9 @@ public record XdpSocketConfig(
     private static final int RING_SIZE = 2048;
 
     public XdpSocketConfig {
-        if (Integer.bitCount(ringSize) != 1) {
-            throw new IllegalArgumentException("ring size must be a power of two: " + ringSize);
+        if (Integer.bitCount(ringSize) != 1 || Integer.bitCount(fillSize) != 1) {
+            throw new IllegalArgumentException(
+                    "ring size must be a power of two: " + ringSize + ", " + fillSize);
         }
     }
 
@@ -39,7 +42,7 @@ public record XdpSocketConfig(
      */
     public static XdpSocketConfig of(String device, int interfaceIndex, int queue) {
         return new XdpSocketConfig(
-                device, interfaceIndex, queue, RING_SIZE, CopyMode.ANY, true, false, 0);
+                device, interfaceIndex, queue, RING_SIZE, RING_SIZE, CopyMode.ANY, true, false, 0);
     }
 
     /** Returns these settings for another queue. */
@@ -49,6 +52,7 @@ public record XdpSocketConfig(
                 interfaceIndex,
                 other,
                 ringSize,
+                fillSize,
                 copyMode,
                 needsWakeup,
                 multiBuffer,
@@ -57,11 +61,17 @@ public record XdpSocketConfig(
 
     /** Returns these settings with another ring size. */
     public XdpSocketConfig withRingSize(int slots) {
+        return withRingSizes(slots, slots);
+    }
+
+    /** The same with a fill ring of its own size. */
+    public XdpSocketConfig withRingSizes(int slots, int fillSlots) {
         return new XdpSocketConfig(
                 device,
                 interfaceIndex,
                 queue,
                 slots,
+                fillSlots,
                 copyMode,
                 needsWakeup,
                 multiBuffer,
@@ -75,6 +85,7 @@ public record XdpSocketConfig(
                 interfaceIndex,
                 queue,
                 ringSize,
+                fillSize,
                 mode,
                 needsWakeup,
                 multiBuffer,
@@ -88,6 +99,7 @@ public record XdpSocketConfig(
                 interfaceIndex,
                 queue,
                 ringSize,
+                fillSize,
                 copyMode,
                 wakeup,
                 multiBuffer,
@@ -101,6 +113,7 @@ public record XdpSocketConfig(
                 interfaceIndex,
                 queue,
                 ringSize,
+                fillSize,
                 copyMode,
                 needsWakeup,
                 several,
@@ -114,6 +127,7 @@ public record XdpSocketConfig(
                 interfaceIndex,
                 queue,
                 ringSize,
+                fillSize,
                 copyMode,
                 needsWakeup,
                 multiBuffer,

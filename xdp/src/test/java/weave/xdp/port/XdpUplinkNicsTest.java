@@ -286,7 +286,8 @@ class XdpUplinkNicsTest {
                 false,
                 false,
                 64,
-                1 << 16);
+                1 << 16,
+                XdpUplinkConfig.MEGABYTES_DEFAULT);
     }
 
     private static int index(NetworkNamespace host, String nic) {

@@ -146,9 +146,17 @@ public final class UplinkDevice {
         return stack.nics().stream().allMatch(UplinkNic::isCard);
     }
 
-    /** Whether frames that ask the kernel for a checksum may leave one of its NICs without it. */
-    boolean mayIgnoreTxMetadata() {
-        return stack.nics().stream().anyMatch(UplinkNic::mayIgnoreTxMetadata);
+    /** Whether all its NICs complete the checksums that a frame's metadata asks for. */
+    boolean completesChecksums(UplinkMode mode) {
+        return stack.nics().stream().allMatch(nic -> nic.completesChecksums(mode));
+    }
+
+    /** The {@link UplinkNic#channelAdvice} of its NICs, each after a semicolon. */
+    String channelAdvice() {
+        return stack.nics().stream()
+                .flatMap(nic -> nic.channelAdvice().stream())
+                .map(advice -> "; " + advice)
+                .collect(Collectors.joining());
     }
 
     /**

@@ -109,8 +109,9 @@ final class UplinkHealth {
                             + Plural.count(queuesUnserved, "queue")
                             + " of "
                             + device
-                            + ", so that traffic is received through UDP sockets: stop weaved, set"
-                            + " the queues with ethtool -L, and start it again");
+                            + ", so that traffic is received through UDP sockets: restart weaved"
+                            + " with a larger --xdp-memory, or after reducing the queues with"
+                            + " ethtool -L");
         }
         for (String warning : now) {
             if (!warnings.contains(warning)) {

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.stream.Stream;
 import weave.kernel.link.Link;
 import weave.kernel.link.LinkDetails;
 import weave.kernel.uplink.Ethtool;
+import weave.kernel.uplink.XdpFeatures;
 import weave.xdp.port.XdpNic;
 
 /**
@@ -17,16 +19,10 @@ import weave.xdp.port.XdpNic;
  * @param isActive whether it has a carrier and is no standby member of a bond
  * @param isCard whether it is on the PCI bus, and no virtual device
  * @param hidesVlan whether it strips the tags of the uplink's VLAN before XDP programs see them
- * @param mayIgnoreTxMetadata whether its driver is virtio-net, for which AF_XDP builds socket
- *     buffers from pages. Linux 6.12 skips the metadata there, and no interface reports that.
+ * @param driver empty for a virtual device
  */
 record UplinkNic(
-        Link link,
-        XdpNic xdp,
-        boolean isActive,
-        boolean isCard,
-        boolean hidesVlan,
-        boolean mayIgnoreTxMetadata) {
+        Link link, XdpNic xdp, boolean isActive, boolean isCard, boolean hidesVlan, String driver) {
     /** What netlink does not report is read from here. */
     static final Path SYSTEM = Path.of("/sys/class/net");
 
@@ -44,7 +40,38 @@ record UplinkNic(
                 link.hasCarrier() && !details.isStandby(),
                 deviceProperty(folder, "subsystem").equals("pci"),
                 isBelowVlan && Ethtool.stripsVlanTags(link.name()),
-                deviceProperty(folder, "driver").equals("virtio_net"));
+                deviceProperty(folder, "driver"));
+    }
+
+    /**
+     * In copy mode the kernel completes them, except for virtio-net: AF_XDP builds its socket
+     * buffers from pages, where Linux 6.12 skips the metadata.
+     */
+    boolean completesChecksums(UplinkMode mode) {
+        return switch (mode) {
+            case ZERO_COPY -> XdpFeatures.completesChecksums(link.index());
+            case COPY -> !driver.equals("virtio_net");
+            case GENERIC -> false;
+        };
+    }
+
+    /** The remedy, if its driver refuses XDP because it keeps half of its channels for that. */
+    Optional<String> channelAdvice() {
+        if (!driver.equals("ena") && !driver.equals("gve")) {
+            return Optional.empty();
+        }
+        int half = Ethtool.channelsMax(link.name()).orElse(xdp.queues()) / 2;
+        if (half == 0) {
+            return Optional.of(driver + " needs at least two channels for XDP");
+        }
+        String channels = driver.equals("gve") ? "rx " + half + " tx " + half : "combined " + half;
+        return Optional.of(
+                        driver
+                                + " refuses XDP until its channels are halved: run ethtool -L "
+                                + link.name()
+                                + " "
+                                + channels)
+                .filter(_ -> xdp.queues() > half);
     }
 
     private static int queues(Path folder) {

@@ -130,12 +130,12 @@ final class UplinkOpener {
                 withVxlan,
                 mode.program,
                 mode.copying,
-                // With zero copy only the driver could complete checksums, and none proves that.
-                mode == UplinkMode.COPY && !device.mayIgnoreTxMetadata() && Umem.acceptsMetadata(),
+                device.completesChecksums(mode) && Umem.acceptsMetadata(),
                 tuning.hugePages(),
                 tuning.busyPollMicros() > 0 && tuning.idle() != IdleMode.BLOCK,
                 tuning.receiveBatch(),
-                Limits.SEND_BLOCK_LENGTH);
+                Limits.SEND_BLOCK_LENGTH,
+                settings.megabytesMax());
     }
 
     /** The errors by which drivers refuse a mode, for good. */
@@ -146,8 +146,14 @@ final class UplinkOpener {
         };
     }
 
-    /** Drivers refuse an MTU with the same errors as a mode, so the MTU is named as a suspect. */
+    /** Drivers refuse an MTU or a number of channels with the same errors as a mode. */
     private String reason(UplinkDevice device, UplinkMode mode, LinuxException refused) {
+        boolean isInDriver =
+                mode != UplinkMode.GENERIC && isAtAttach(refused) && isUnsupported(refused);
+        return reasonWithMtu(device, mode, refused) + (isInDriver ? device.channelAdvice() : "");
+    }
+
+    private String reasonWithMtu(UplinkDevice device, UplinkMode mode, LinuxException refused) {
         if (!isMtuSuspect(device, mode, refused)) {
             return refused.getMessage();
         }

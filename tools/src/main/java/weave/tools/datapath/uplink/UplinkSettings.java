@@ -9,6 +9,7 @@ import java.util.Optional;
  * @param mode to start in; empty for the best that it has
  * @param isModeForced whether the operator has named the mode, so that it is never changed
  * @param chunkSize in bytes; 0 for the size that is safe with every driver
+ * @param megabytesMax the budget for packet memory
  * @param force whether the XDP program of somebody else is taken off it
  */
 public record UplinkSettings(
@@ -16,4 +17,5 @@ public record UplinkSettings(
         Optional<UplinkMode> mode,
         boolean isModeForced,
         int chunkSize,
+        int megabytesMax,
         boolean force) {}

@@ -40,7 +40,12 @@ class HostUplinkTest {
         host.call(() -> {
             UplinkSettings settings =
                     new UplinkSettings(
-                            Optional.of("eth0"), Optional.of(UplinkMode.GENERIC), true, 0, false);
+                            Optional.of("eth0"),
+                            Optional.of(UplinkMode.GENERIC),
+                            true,
+                            0,
+                            256,
+                            false);
             Tuning tuning = Tuning.builder().queues(1).build();
             UplinkDevice device = device("eth0").orElseThrow();
             try (CapturedLog log = new CapturedLog();
@@ -77,7 +82,7 @@ class HostUplinkTest {
             return links.byName(name)
                     .map(link -> {
                         XdpNic xdp = new XdpNic(name, link.index(), 1, 1, 0);
-                        UplinkNic nic = new UplinkNic(link, xdp, true, false, false, false);
+                        UplinkNic nic = new UplinkNic(link, xdp, true, false, false, "");
                         return new UplinkDevice(
                                 link, new DeviceStack(List.of(), 0, List.of(nic), ""));
                     });
