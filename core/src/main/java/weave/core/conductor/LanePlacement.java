@@ -2,7 +2,7 @@ package weave.core.conductor;
 
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +41,7 @@ public final class LanePlacement {
     private static final int SENDER_RATIO = 4;
 
     private final List<Connections<SleeveConnection>> connectionsOfAll;
-    private Map<SleeveConnection, History> histories = new IdentityHashMap<>();
+    private Map<SleeveConnection, History> histories = new HashMap<>();
     private long sampledNanos;
 
     /** One lane's counters at the last sample, and what they showed. */
@@ -69,7 +69,7 @@ public final class LanePlacement {
         }
         double seconds = (nowNanos - sampledNanos) / 1e9;
         sampledNanos = nowNanos;
-        Map<SleeveConnection, History> present = new IdentityHashMap<>();
+        Map<SleeveConnection, History> present = new HashMap<>();
         double[] loads = new double[connectionsOfAll.size()];
         for (Connections<SleeveConnection> ofQueue : connectionsOfAll) {
             Connections.Table<SleeveConnection> table = ofQueue.currentAcquire();

@@ -59,7 +59,9 @@ public final class DatagramSender implements DatagramTarget {
         boolean segments = endpoint.options().segments();
         for (SendPath path : SendPath.values()) {
             PathSockets sockets = new PathSockets(path, fds[path.ordinal()], neighbours);
-            queues[path.ordinal()] = new SendQueue(sockets, segments, capacity, refusals);
+            // The kernel refuses UDP_SEGMENT for what ESP encrypts.
+            boolean isSegmented = segments && path != SendPath.MARKED;
+            queues[path.ordinal()] = new SendQueue(sockets, isSegmented, capacity, refusals);
         }
     }
 

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,11 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
+import weave.core.bulk.BulkTable;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.frame.FlowHash;
 import weave.core.sleeve.LaneNames;
@@ -102,6 +107,55 @@ class LanesTest {
         assertEquals(LANES, toA.stream().filter(lane -> lane.datagramsReceived() > 0).count());
         assertEquals(
                 toB.getFirst().counters().bytesSent(), toA.getFirst().counters().bytesReceived());
+    }
+
+    @Test
+    void shouldSendOnlyMovedFlowsBySleeveWhenTheFastDatapathCarries() throws IOException {
+        int shortId = 2;
+        a.routes.publishRelease(
+                new ForwardingSnapshot.Builder(2, a.name)
+                        .route(b.name, b.name)
+                        .shortId(a.name, 1, true)
+                        .shortId(b.name, shortId, true)
+                        .build());
+        BulkTable table =
+                new BulkTable(new UnsafeBuffer(ByteBuffer.allocateDirect(BulkTable.LENGTH)));
+        List<byte[]> flows =
+                IntStream.range(0, 60).mapToObj(port -> udp(40_000 + port, 53, 0, 1000)).toList();
+        flows.subList(0, 40)
+                .forEach(frame ->
+                        table.move(
+                                BulkTable.tag(shortId, new UnsafeBuffer(frame), 0, frame.length)));
+        try (DatagramSocket kernel = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            FastPath path =
+                    a.connectFast(
+                            b,
+                            UdpAddress.of(kernel.getLocalAddress(), kernel.getLocalPort()),
+                            1400);
+            path.obey(table);
+            path.publishCarries(true);
+
+            table.lease(shortId, 1);
+            flows.forEach(a.port::put);
+            arriving(b, 40);
+            awaitFast(20);
+            assertTrue(
+                    toA.stream().filter(lane -> lane.datagramsReceived() > 0).count() > LANES / 2);
+
+            table.lease(shortId, 0);
+            flows.forEach(a.port::put);
+            awaitFast(80);
+        }
+    }
+
+    private void awaitFast(int frames) {
+        Await.until(
+                () -> "in VXLAN: " + a.read(DataplaneCounter.FRAMES_SENT_FAST),
+                Duration.ofSeconds(60),
+                () -> {
+                    a.work();
+                    return a.read(DataplaneCounter.FRAMES_SENT_FAST) == frames;
+                });
     }
 
     @Test

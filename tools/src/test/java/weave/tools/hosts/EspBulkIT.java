@@ -132,7 +132,9 @@ class EspBulkIT {
 
     private String[] flags(Host host, String choice) {
         String peers = host == sender ? "--no-discovery" : sender.address();
-        return new String[] {"--name=" + host.peerName(), "--handover", "--password=unbreakable", choice, peers};
+        return new String[] {
+            "--name=" + host.peerName(), "--handover", "--password=unbreakable", choice, peers
+        };
     }
 
     /** ESP hides all but a packet's length, so each kind of packet has its own. */

@@ -10,6 +10,7 @@ import weave.linux.call.Memory;
 public final class BulkMapping implements AutoCloseable {
     private final long address;
     private final BulkTable table;
+    private boolean isClosed;
 
     public BulkMapping(DatapathMaps maps) {
         address =
@@ -30,9 +31,12 @@ public final class BulkMapping implements AutoCloseable {
         return table;
     }
 
-    /** To be called once, after the agents and the conductor have ended. */
+    /** To be called after the agents and the conductor have ended. */
     @Override
     public void close() {
-        Memory.munmap(new CallState(), address, BulkTable.LENGTH);
+        if (!isClosed) {
+            isClosed = true;
+            Memory.munmap(new CallState(), address, BulkTable.LENGTH);
+        }
     }
 }
