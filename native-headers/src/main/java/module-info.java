@@ -9,6 +9,8 @@ module weave.nativeheaders {
     exports weave.linux.call;
     exports weave.linux.netlink;
     exports weave.linux.openvswitch;
+    exports weave.linux.ethtool to
+            weave.vxlankernel;
     exports weave.linux.openssl to
             weave.gossip;
     exports weave.linux.process to

@@ -3,7 +3,6 @@ package weave.core.bulk;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.AtomicBuffer;
 import weave.core.control.ForwardingSnapshot;
-import weave.core.fastdp.VxlanLayout;
 import weave.core.frame.Ethernet;
 import weave.core.frame.Ipv4;
 import weave.core.frame.Ipv6;
@@ -15,7 +14,7 @@ import weave.core.frame.VlanTags;
  * its destination has a lease.
  *
  * <pre>
- *   peers  [short id]           | end of the lease by CLOCK_MONOTONIC, or 0 (8) | bytes in ESP (8) |
+ *   peers  [short id]           | end of the lease, or 0 (8) | bytes in ESP (8) |
  *   flows  [tag's top 12 bits]  | tag, or 0 (8) | bytes since the last sample (8) |
  *
  *   tag    | hash (50 bits) | 1 | moved | short id (12 bits) |
@@ -25,8 +24,10 @@ import weave.core.frame.VlanTags;
  * the flow that holds it, so a short flow never moves along with a heavy one.
  */
 public final class BulkTable {
+    private static final int SHORT_ID_BITS = 12;
+
     /** Both the number of short ids and that of flow slots. */
-    public static final int ENTRIES = 1 << VxlanLayout.SHORT_ID_BITS;
+    public static final int ENTRIES = 1 << SHORT_ID_BITS;
 
     public static final int ENTRY_LENGTH = 16;
 
@@ -38,7 +39,7 @@ public final class BulkTable {
     public static final int MOVED = ENTRIES;
     public static final int CLAIMED = 2 * MOVED;
     public static final int HASH_MASK = -2 * CLAIMED;
-    public static final int SLOT_SHIFT = Long.SIZE - VxlanLayout.SHORT_ID_BITS;
+    public static final int SLOT_SHIFT = Long.SIZE - SHORT_ID_BITS;
 
     /** 2^64 divided by the golden ratio. */
     public static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
@@ -117,7 +118,7 @@ public final class BulkTable {
     }
 
     /**
-     * @param untilNanos by {@link System#nanoTime}; 0 revokes the lease
+     * @param untilNanos by {@link System#nanoTime}, which is CLOCK_MONOTONIC; 0 revokes the lease
      */
     public void lease(int shortId, long untilNanos) {
         memory.putLongRelease(shortId * ENTRY_LENGTH, untilNanos);
@@ -134,7 +135,7 @@ public final class BulkTable {
 
     /** Whether a flow to the peer with this short id holds the slot. */
     boolean isHeldFor(int slot, int shortId) {
-        return (tagAt(slot) & (CLAIMED | VxlanLayout.SHORT_ID_MASK)) == (CLAIMED | shortId);
+        return (tagAt(slot) & (CLAIMED | (ENTRIES - 1))) == (CLAIMED | shortId);
     }
 
     /** Returns a slot's count, and resets it. */

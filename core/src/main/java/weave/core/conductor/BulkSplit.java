@@ -69,10 +69,21 @@ final class BulkSplit implements FlowMover.Actions {
         if (refusal.isPresent()) {
             return refusal;
         }
-        Optional<ConductedConnection> found = conductor.sleeveBeside(esp);
-        return found.isEmpty()
-                ? Optional.of("sleeve is not established")
-                : found.get().obstacleToBulk(esp.limit().mtu());
+        ConductedConnection found = conductor.sleeveBeside(esp).orElse(null);
+        if (found == null) {
+            return Optional.of("sleeve is not established");
+        }
+        if (!found.hasEchoes()) {
+            return Optional.of("the peer does not respond to echoes");
+        }
+        if (found.usesTunnel()) {
+            return Optional.of("sleeve uses a TCP tunnel");
+        }
+        int limit = found.sleeve().path().provenLimit();
+        int needed = esp.limit().mtu();
+        return limit < needed
+                ? Optional.of("sleeve's MTU is " + limit + ", below " + needed)
+                : Optional.empty();
     }
 
     @Override
@@ -81,7 +92,7 @@ final class BulkSplit implements FlowMover.Actions {
             sleeve = conductor.sleeveBeside(esp).orElseThrow();
             sleeve.carryBulk(() -> mover.echoReturned(System.nanoTime()));
         } else {
-            sleeve.endBulk();
+            sleeve.carryBulk(null);
             sleeve = null;
         }
     }

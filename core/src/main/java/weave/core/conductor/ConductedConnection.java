@@ -228,28 +228,17 @@ final class ConductedConnection
         updateLanes();
     }
 
-    /** Why flows that ESP carries with this limit cannot move here. */
-    Optional<String> obstacleToBulk(int mtu) {
-        if (delivery == null) {
-            return Optional.of("the peer does not respond to echoes");
-        }
-        if (tunnelCheck != null) {
-            return Optional.of("sleeve uses a TCP tunnel");
-        }
-        int limit = sleeve.path().provenLimit();
-        return limit < mtu
-                ? Optional.of("sleeve's MTU is " + limit + ", below " + mtu)
-                : Optional.empty();
+    boolean hasEchoes() {
+        return delivery != null;
     }
 
-    /** Carries bulk flows beside the fast datapath, until {@link #endBulk}. */
+    boolean usesTunnel() {
+        return tunnelCheck != null;
+    }
+
+    /** Carries bulk flows beside the fast datapath; {@code null} ends that. */
     void carryBulk(Runnable onEcho) {
         bulkEcho = onEcho;
-        updateLanes();
-    }
-
-    void endBulk() {
-        bulkEcho = null;
         updateLanes();
     }
 

@@ -203,9 +203,9 @@ final class ConductedLanes implements LaneWatch.Actions {
     void update(long nowNanos) {
         if (isAllowed && demand.isDue(nowNanos)) {
             if (engine.queues().size() > 1) {
-                demand.sampleShort(
-                        sum(SleeveConnection::shortSent),
-                        sum(SleeveConnection::shortBacklogged),
+                demand.sampleSmall(
+                        sum(lane -> lane.sent().small()),
+                        sum(lane -> lane.sent().backlogged()),
                         nowNanos);
             }
             demand.sample(traffic(), nowNanos);
@@ -287,8 +287,8 @@ final class ConductedLanes implements LaneWatch.Actions {
     }
 
     private LaneDemand.Traffic traffic() {
-        long tcp = sum(lane -> lane.bulkSent(FlowHash.TCP));
-        long other = sum(lane -> lane.bulkSent(FlowHash.OTHER));
+        long tcp = sum(lane -> lane.sent().bulkBytes(FlowHash.TCP));
+        long other = sum(lane -> lane.sent().bulkBytes(FlowHash.OTHER));
         long received = lanes.stream().mapToLong(SleeveConnection::bytesReceived).sum();
         return new LaneDemand.Traffic(tcp, other, main.counters().bytesSent(), received);
     }

@@ -103,7 +103,7 @@ public final class LanePlacement {
                 busiest = queue;
             }
         }
-        long sent = lane.bulkSent(FlowHash.TCP) - history.bytesSent;
+        long sent = lane.sent().bulkBytes(FlowHash.TCP) - history.bytesSent;
         long received = lane.bytesReceived() - history.bytesReceived;
         history.bytesSent += sent;
         history.bytesReceived += received;

@@ -1,11 +1,8 @@
 package weave.core.engine;
 
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
-import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
-import weave.core.frame.FlowHash;
 import weave.core.frame.TrafficClass;
 import weave.core.overlay.FrameOpener;
 import weave.core.overlay.FrameSealer;
@@ -26,9 +23,6 @@ import weave.core.udp.UdpAddress;
  * decoder, and the conductor publishes what it finds out about the path.
  */
 public final class SleeveConnection implements DatagramSink, NeighbourConnection {
-    /** Frames from this length on are bulk traffic: two of them do not share a datagram. */
-    static final int BULK_LENGTH = 768;
-
     /** Half an Ethernet frame. A jumbo path may narrow below datagrams that are short for it. */
     private static final int LONG_LENGTH = 750;
 
@@ -55,12 +49,7 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
     /** The socket of another lane by which lane 0 sends; {@code null} if it uses the main port. */
     private final AtomicReference<LaneSocket> borrowedSocket = new AtomicReference<>();
 
-    /** Bytes of long frames, for each class of {@link FlowHash}. Written by egress. */
-    private final AtomicLongArray bulkSent = new AtomicLongArray(FlowHash.CLASSES);
-
-    // Shorter frames, and those of them that egress took from a backlog. Written by egress.
-    private final AtomicLong shortSent = new AtomicLong();
-    private final AtomicLong shortBacklogged = new AtomicLong();
+    private final SentFrames sent = new SentFrames();
 
     // Of this lane alone. Written by ingress.
     private final AtomicLong datagramsReceived = new AtomicLong();
@@ -237,19 +226,8 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
         return path.maxPayload() - overhead - SleeveLayout.FRAME_OVERHEAD;
     }
 
-    /** Bytes that this lane has sent in long frames of a class of {@link FlowHash}. */
-    public long bulkSent(int flowClass) {
-        return bulkSent.getOpaque(flowClass);
-    }
-
-    /** The frames below {@link #BULK_LENGTH} that this lane has sent. */
-    public long shortSent() {
-        return shortSent.getOpaque();
-    }
-
-    /** Those of them that were sent while egress had a backlog. */
-    public long shortBacklogged() {
-        return shortBacklogged.getOpaque();
+    public SentFrames sent() {
+        return sent;
     }
 
     /** Of this lane alone; {@link #counters} has those of all. */
@@ -373,23 +351,6 @@ public final class SleeveConnection implements DatagramSink, NeighbourConnection
         tunnel = carrying;
         longSent = false;
         var _ = count();
-    }
-
-    /** Notes a frame, or a GSO frame, of at least {@link #BULK_LENGTH}. */
-    void noteBulk(DirectBuffer buffer, int offset, int length) {
-        int bucket = FlowHash.bucket(buffer, offset, length);
-        if (bucket != FlowHash.NONE) {
-            int flowClass = bucket / FlowHash.BUCKETS;
-            bulkSent.setOpaque(flowClass, bulkSent.getPlain(flowClass) + length);
-        }
-    }
-
-    /** Notes a shorter frame. */
-    void noteShort(boolean isBacklogged) {
-        shortSent.setOpaque(shortSent.getPlain() + 1);
-        if (isBacklogged) {
-            shortBacklogged.setOpaque(shortBacklogged.getPlain() + 1);
-        }
     }
 
     /** {@code null} if the datagrams leave from the main port. */

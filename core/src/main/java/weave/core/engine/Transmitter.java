@@ -175,10 +175,10 @@ final class Transmitter {
         if (!admit(connection, length, 1) || !hasAddress(connection)) {
             return;
         }
-        if (length >= SleeveConnection.BULK_LENGTH) {
-            connection.noteBulk(buffer, offset, length);
+        if (length >= SentFrames.BULK_LENGTH) {
+            connection.sent().noteBulk(buffer, offset, length);
         } else {
-            connection.noteShort(isBacklogged);
+            connection.sent().noteSmall(isBacklogged);
         }
         int path = path(connection, buffer, offset, length);
         markOpen(connection, TrafficClass.of(buffer, offset, length));
@@ -224,7 +224,7 @@ final class Transmitter {
         }
         SleeveConnection connection = connection(hop);
         if (connection != null && admit(connection, length, segments) && hasAddress(connection)) {
-            connection.noteBulk(buffer, offset, length);
+            connection.sent().noteBulk(buffer, offset, length);
             markOpen(connection, TrafficClass.of(buffer, offset, length));
             int path = path(connection, buffer, offset, length);
             cut(connection, path, destination, memory, segments);

@@ -118,7 +118,7 @@ class LanePlacementTest {
         UnsafeBuffer tcp = new UnsafeBuffer(new byte[60_000]);
         Ethernet.putType(tcp, 0, Ethernet.TYPE_IPV4);
         tcp.putByte(Ethernet.HEADER_LENGTH + Ipv4.PROTOCOL_OFFSET, (byte) Ipv4.PROTOCOL_TCP);
-        IntStream.range(0, FRAMES).forEach(_ -> receiving.noteBulk(tcp, 0, tcp.capacity()));
+        IntStream.range(0, FRAMES).forEach(_ -> receiving.sent().noteBulk(tcp, 0, tcp.capacity()));
         sample();
         assertEquals(home, receiving.owner().wanted());
     }

@@ -30,7 +30,8 @@ public enum FlagSection {
             "Encryption and security",
             """
             --password --identity-file --encryption-transition --trusted-subnets --frame-cipher
-            --esp-rekey --key-log --min-protocol-version --refuse-container-peers
+            --encrypted-datapath --esp-rekey --key-log
+            --min-protocol-version --refuse-container-peers
             --configure-firewall\
             """),
     ADDRESSES(
@@ -83,7 +84,8 @@ public enum FlagSection {
             "Datapath",
             """
             --no-fastdp --no-bridged-fastdp --no-bypass --direct-routing --big-tcp
-            --dscp --arp-answers --uplink --xdp-mode --xdp-chunk-size --xdp-force\
+            --dscp --arp-answers --uplink --xdp-mode --xdp-chunk-size --xdp-memory
+            --xdp-force\
             """),
     TUNING(
             "User-space dataplane tuning",

@@ -54,7 +54,8 @@ class ZeroCopyEspIT {
                         """
                         ip netns exec box0 iperf3 -s -D
                         sleep 2
-                        ip netns exec box1 iperf3 -c 10.32.0.1 -P %d -b 400k -l 8k -t 0 >/dev/null 2>&1 &
+                        ip netns exec box1 iperf3 -c 10.32.0.1 -P %d -b 400k -l 8k -t 0 \\
+                            >/dev/null 2>&1 &
                         """
                                 .formatted(FLOWS))
                 .orFail();
@@ -93,7 +94,8 @@ class ZeroCopyEspIT {
                         weaved $flags --name=02:00:5e:00:53:01 --db-prefix=/run/weave0 \\
                             --uplink=eth0 --queues=2 >/run/weaved0.log 2>&1 &
                         echo $! >/run/weaved0.pid
-                        ip netns exec far sh -c 'mkdir -p /run/weave; mount -t tmpfs far /run/weave; exec "$@"' \\
+                        mkdir -p /run/weave
+                        ip netns exec far sh -c 'mount -t tmpfs far /run/weave; exec "$@"' \\
                             sh weaved $flags --name=02:00:5e:00:53:02 --db-prefix=/run/weave1 \\
                             192.0.2.1 >/run/weaved1.log 2>&1 &
                         """)

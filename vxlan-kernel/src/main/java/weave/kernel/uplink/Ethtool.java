@@ -8,7 +8,7 @@ import weave.linux.call.CallState;
 import weave.linux.call.FileDescriptor;
 import weave.linux.call.Files;
 import weave.linux.call.Sockets;
-import weave.linux.socket.EthtoolChannels;
+import weave.linux.ethtool.EthtoolChannels;
 import weave.linux.socket.EthtoolConstants;
 import weave.linux.socket.EthtoolRingparam;
 import weave.linux.socket.EthtoolValue;

@@ -125,17 +125,12 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
                 new NeighbourPaths(
                         peers, uplinks, peer -> directStatus(peer).equals(DirectStatus.ACTIVE));
         bigTcp = new BigTcpSupport(maps, peers, vxlans, neighbourPaths, config.udpPort());
+        Runnable onChange = neighbourPaths::update;
         routing =
                 maps.routing()
                         .map(own ->
                                 new DirectRouting(
-                                        config,
-                                        own,
-                                        peers,
-                                        uplinks,
-                                        tasks,
-                                        probeSocket,
-                                        neighbourPaths::update));
+                                        config, own, peers, uplinks, tasks, probeSocket, onChange));
     }
 
     /**
@@ -150,7 +145,14 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
         if (adopted.isEmpty()) {
             Devices.removeAll(config.bridge());
         }
-        VxlanDatapath datapath = construct(config, adopted.orElseGet(DatapathMaps::create), keeper);
+        DatapathMaps maps = adopted.orElseGet(DatapathMaps::create);
+        VxlanDatapath datapath;
+        try {
+            datapath = new VxlanDatapath(config, maps, keeper);
+        } catch (RuntimeException e) {
+            maps.close();
+            throw e;
+        }
         try {
             datapath.prepare();
             LOG.log(
@@ -161,16 +163,6 @@ public final class VxlanDatapath implements KernelDatapath, BridgeBypass {
             return datapath;
         } catch (RuntimeException e) {
             datapath.close();
-            throw e;
-        }
-    }
-
-    private static VxlanDatapath construct(
-            VxlanConfig config, DatapathMaps maps, ProgramKeeper keeper) {
-        try {
-            return new VxlanDatapath(config, maps, keeper);
-        } catch (RuntimeException e) {
-            maps.close();
             throw e;
         }
     }

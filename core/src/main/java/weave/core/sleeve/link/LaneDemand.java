@@ -42,8 +42,8 @@ public final class LaneDemand {
     private final long[] spreadUntil = {Long.MIN_VALUE, Long.MIN_VALUE};
     private Traffic last = new Traffic(0, 0, 0, 0);
     private long sampledNanos;
-    private long shortSent;
-    private long shortBacklogged;
+    private long smallSent;
+    private long smallBacklogged;
 
     public LaneDemand(long nowNanos) {
         sampledNanos = nowNanos;
@@ -60,15 +60,15 @@ public final class LaneDemand {
      * @param sent the connection's count of small frames
      * @param backlogged those of them that egress took from a backlog
      */
-    public void sampleShort(long sent, long backlogged, long nowNanos) {
+    public void sampleSmall(long sent, long backlogged, long nowNanos) {
         double seconds = (nowNanos - sampledNanos) / 1e9;
-        double rate = (sent - shortSent) / seconds;
-        double waiting = (backlogged - shortBacklogged) / seconds;
+        double rate = (sent - smallSent) / seconds;
+        double waiting = (backlogged - smallBacklogged) / seconds;
         if (rate >= SATURATING_FRAMES || waiting >= Math.max(BACKLOGGED_FRAMES, rate / 2)) {
             Arrays.fill(spreadUntil, nowNanos + HOLD_NANOS);
         }
-        shortSent = sent;
-        shortBacklogged = backlogged;
+        smallSent = sent;
+        smallBacklogged = backlogged;
     }
 
     public void sample(Traffic now, long nowNanos) {

@@ -42,7 +42,7 @@ class LaneDemandTest {
             String what, long sent, long backlogged, int classes) {
         LaneDemand demand = new LaneDemand(0);
 
-        demand.sampleShort(sent, backlogged, SECOND);
+        demand.sampleSmall(sent, backlogged, SECOND);
 
         assertEquals(classes, demand.classes(60 * SECOND), what);
     }

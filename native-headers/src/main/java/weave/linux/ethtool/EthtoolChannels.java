@@ -1,4 +1,4 @@
-package weave.linux.socket;
+package weave.linux.ethtool;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
