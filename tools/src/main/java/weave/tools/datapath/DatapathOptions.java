@@ -127,8 +127,9 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             names = "--encrypted-datapath",
             paramLabel = "auto[:<rate>]|esp|sleeve",
             description =
-                    "auto moves the heaviest flows from the kernel's ESP to sleeve, once the"
-                            + " traffic to a peer reaches a rate like 1.5G bit/s. [esp]")
+                    "esp encrypts in the kernel, sleeve in weaved. auto moves the heaviest flows"
+                        + " from ESP to sleeve, from 2G to 4G bit/s by the MTU, or from a rate like"
+                        + " 500M. [esp]")
     String encryptedDatapath;
 
     @Option(

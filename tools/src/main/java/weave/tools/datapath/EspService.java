@@ -37,7 +37,7 @@ public record EspService(EspFirewall firewall, Supplier<String> obstacle) implem
                 "esp",
                 SLEEVE + " instead of the fast datapath: " + cause,
                 "provide the kernel module esp4 and iptables or nft, then restart weaved;"
-                        + " or set --datapath=sleeve");
+                        + " or set --encrypted-datapath=sleeve");
     }
 
     private static Finding rulesMissing(String trouble) {
