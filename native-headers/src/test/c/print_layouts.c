@@ -1548,8 +1548,14 @@ static void print_linux_ethtool(void)
     FIELD(ethtool_ringparam, rx_pending);
     STRUCT(ethtool_channels);
     FIELD(ethtool_channels, cmd);
+    FIELD(ethtool_channels, max_rx);
     FIELD(ethtool_channels, max_tx);
+    FIELD(ethtool_channels, max_other);
     FIELD(ethtool_channels, max_combined);
+    FIELD(ethtool_channels, rx_count);
+    FIELD(ethtool_channels, tx_count);
+    FIELD(ethtool_channels, other_count);
+    FIELD(ethtool_channels, combined_count);
     CONSTANT(SIOCETHTOOL);
     CONSTANT(ETHTOOL_GRINGPARAM);
     CONSTANT(ETHTOOL_GFLAGS);

@@ -28,9 +28,9 @@ class ProgramsTest {
                 BpfMap tap = TapCalls.empty();
                 GuardCall guard = new GuardCall()) {
             assertEquals(
-                    14,
+                    15,
                     mapsOf(OutboundProgram.assembleForPort(maps, daemon, tap, guard, keyLength)));
-            assertEquals(13, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
+            assertEquals(14, mapsOf(OutboundProgram.assembleForTap(maps, keyLength)));
             assertEquals(13, mapsOf(OutboundProgram.assembleForStandIn(maps, daemon, keyLength)));
             assertEquals(
                     17, mapsOf(InboundProgram.assemble(maps, daemon, guard, UDP_PORT, keyLength)));
