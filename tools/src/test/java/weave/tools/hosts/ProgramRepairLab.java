@@ -129,7 +129,7 @@ final class ProgramRepairLab implements AutoCloseable {
         System.out.println("damage: " + what);
         try (MonitoringAgent agent = new MonitoringAgent(host)) {
             AttachedProgram target;
-            host.pause();
+            Await.until(what + " finds all programs", Host.SOON, this::pauseIfHealthy);
             try {
                 target = find(label).getFirst();
                 switch (damage) {
@@ -149,6 +149,16 @@ final class ProgramRepairLab implements AutoCloseable {
             assertEquals(damage == Damage.DELETE ? 0 : 1, agent.attachments().size(), what);
         }
         awaitHealthy(what);
+    }
+
+    /** A late reaction to the previous agent can still detach a bypass for a moment. */
+    private boolean pauseIfHealthy() {
+        host.pause();
+        boolean isHealthy = labels().equals(healthy);
+        if (!isHealthy) {
+            host.resume();
+        }
+        return isHealthy;
     }
 
     private List<AttachedProgram> find(String label) {
