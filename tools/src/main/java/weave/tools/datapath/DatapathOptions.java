@@ -295,8 +295,7 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
     }
 
     private static EncryptedDatapath encrypted(String given) {
-        String word = Arguments.isEmpty(given) ? "esp" : given.toLowerCase(Locale.ROOT);
-        return switch (word) {
+        return switch (Arguments.word(given, "esp")) {
             case "esp" -> EncryptedDatapath.ESP;
             case "sleeve" -> new EncryptedDatapath(EncryptedDatapath.Mode.SLEEVE, 0);
             case "auto" -> new EncryptedDatapath(EncryptedDatapath.Mode.AUTO, 0);
@@ -306,8 +305,11 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
 
     private static long threshold(String given) {
         Matcher rate = THRESHOLD.matcher(given);
-        double unit = rate.matches() && rate.group(2).equalsIgnoreCase("G") ? 1e9 : 1e6;
-        long bits = rate.matches() ? Math.round(Double.parseDouble(rate.group(1)) * unit) : 0;
+        long bits = 0;
+        if (rate.matches()) {
+            double unit = rate.group(2).equalsIgnoreCase("G") ? 1e9 : 1e6;
+            bits = Math.round(Double.parseDouble(rate.group(1)) * unit);
+        }
         if (bits < THRESHOLD_MIN) {
             throw Arguments.wrong(
                     "--encrypted-datapath",
