@@ -222,6 +222,24 @@ public final class Reasons {
     /** Warn: at 7 MiB no more hosts can join. Found a new network. */
     public static final String MEMBERSHIP_LOG_FULL = "MembershipLogFull";
 
+    /** Warn: a member admits hosts without a certificate. Remove its password or transition. */
+    public static final String NETWORK_OPEN = "NetworkOpen";
+
+    /** Warn: a member runs a version that ignores a feature in use. Upgrade it. */
+    public static final String MEMBER_OUTDATED = "MemberOutdated";
+
+    /**
+     * Fail: this host enforces the network's policy, and has no valid version. Run {@code weave
+     * policy apply} on an administrator.
+     */
+    public static final String NETWORK_POLICY_MISSING = "NetworkPolicyMissing";
+
+    /**
+     * Warn: the enforced version of the network's policy is void, or a newer one is unusable here.
+     * Run {@code weave policy apply} on an administrator.
+     */
+    public static final String NETWORK_POLICY_STALE = "NetworkPolicyStale";
+
     /**
      * Fail: the file is missing, empty, unreadable or world-writable; the previous passwords stay
      * in use. Repair it before the next restart.
