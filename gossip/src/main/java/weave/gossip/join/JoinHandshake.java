@@ -14,6 +14,7 @@ import weave.gossip.membership.HostIdentity;
 import weave.gossip.membership.JoinToken;
 import weave.gossip.membership.MembershipException;
 import weave.gossip.membership.Refusal;
+import weave.gossip.membership.SignedDocument;
 import weave.gossip.membership.SigningKey;
 import weave.gossip.wire.Features;
 import weave.gossip.wire.Introduction;
@@ -41,6 +42,7 @@ public final class JoinHandshake {
     private final Introduction introduction;
     private Optional<Transcript> transcript = Optional.empty();
     private Optional<JoinOutcome> outcome = Optional.empty();
+    private Optional<SignedDocument> departure = Optional.empty();
     private long length;
 
     /**
@@ -75,6 +77,12 @@ public final class JoinHandshake {
     public static Map<String, String> minimalFeatures(PeerName name, String nickName) {
         return new Features(name, nickName, 0, 0, false, 0, false, false, List.of(), Map.of())
                 .toMap();
+    }
+
+    /** Presents the departure of the key that this host had before a reset. */
+    public JoinHandshake after(Optional<SignedDocument> signed) {
+        departure = signed;
+        return this;
     }
 
     public byte[] start() {
@@ -169,7 +177,9 @@ public final class JoinHandshake {
         @Override
         public Map<String, String> offer(byte[] hash) {
             JoinRequest request = JoinRequest.of(token, key, name, isPreview, hash);
-            return Map.of(JoinRequest.FEATURE, request.toFeature());
+            Map<String, String> features = DocumentFeatures.ofApplicant(departure);
+            features.put(JoinRequest.FEATURE, request.toFeature());
+            return features;
         }
 
         @Override

@@ -7,12 +7,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import weave.core.peer.PeerName;
 import weave.gossip.membership.Credential;
+import weave.gossip.membership.Digest;
+import weave.gossip.membership.DocumentStamp;
 import weave.gossip.membership.FieldReader;
 import weave.gossip.membership.FieldWriter;
 import weave.gossip.membership.Head;
 import weave.gossip.membership.LogRecord;
 import weave.gossip.membership.MembershipException;
 import weave.gossip.membership.Refusal;
+import weave.gossip.membership.SignedDocument;
 
 /** The payload of a {@link MembershipMessage}: a type byte, then its fields. */
 final class MembershipCodec {
@@ -21,6 +24,14 @@ final class MembershipCodec {
     private static final int RECORDS = 3;
     private static final int REFUSED = 4;
     private static final int WELCOME = 5;
+    private static final int CHECKSUM = 6;
+    private static final int OFFER = 7;
+    private static final int WANT = 8;
+    private static final int DELIVERY = 9;
+
+    private interface Parser<T> {
+        T read(FieldReader in) throws MembershipException;
+    }
 
     private MembershipCodec() {}
 
@@ -39,6 +50,19 @@ final class MembershipCodec {
                 out.u8(WELCOME).bytes(LogRecord.encodeAll(List.of(it.founding())));
                 it.credential().write(it.proof().write(out.bytes(it.issuer().toBytes())));
                 it.facts().forEach((name, value) -> out.text(name).text(value));
+            }
+            case MembershipMessage.Checksum it -> out.u8(CHECKSUM).bytes(it.digest().bytes());
+            case MembershipMessage.Offer it -> {
+                out.u8(OFFER);
+                it.stamps().forEach(stamp -> stamp.write(out));
+            }
+            case MembershipMessage.Want it -> {
+                out.u8(WANT);
+                it.slots().forEach(slot -> out.bytes(slot.bytes()));
+            }
+            case MembershipMessage.Delivery it -> {
+                out.u8(DELIVERY);
+                it.documents().forEach(document -> out.bytes(document.encode()));
             }
             case MembershipMessage.Unknown it -> out.u8(it.type());
         }
@@ -59,17 +83,25 @@ final class MembershipCodec {
                             MemberProof.read(in),
                             Credential.read(in),
                             facts(in));
+            case CHECKSUM -> new MembershipMessage.Checksum(Digest.read(in));
+            case OFFER -> new MembershipMessage.Offer(rest(in, DocumentStamp::read));
+            case WANT -> new MembershipMessage.Want(rest(in, Digest::read));
+            case DELIVERY -> new MembershipMessage.Delivery(rest(in, SignedDocument::read));
             default -> new MembershipMessage.Unknown(type);
         };
     }
 
     private static MembershipMessage summary(FieldReader in) throws MembershipException {
         boolean wantsReply = in.u8() != 0;
-        List<Head> heads = new ArrayList<>();
+        return new MembershipMessage.Summary(rest(in, Head::read), wantsReply);
+    }
+
+    private static <T> List<T> rest(FieldReader in, Parser<T> parser) throws MembershipException {
+        List<T> items = new ArrayList<>();
         while (in.hasMore()) {
-            heads.add(Head.read(in));
+            items.add(parser.read(in));
         }
-        return new MembershipMessage.Summary(heads, wantsReply);
+        return items;
     }
 
     private static Map<String, String> facts(FieldReader in) throws MembershipException {

@@ -4,11 +4,14 @@ import java.util.List;
 import java.util.Map;
 import weave.core.peer.PeerName;
 import weave.gossip.membership.Credential;
+import weave.gossip.membership.Digest;
+import weave.gossip.membership.DocumentStamp;
 import weave.gossip.membership.FieldReader;
 import weave.gossip.membership.Head;
 import weave.gossip.membership.LogRecord;
 import weave.gossip.membership.MembershipException;
 import weave.gossip.membership.Refusal;
+import weave.gossip.membership.SignedDocument;
 import weave.gossip.wire.ProtocolMessage;
 
 /** A message with the tag {@link ProtocolMessage#MEMBERSHIP}. */
@@ -42,6 +45,18 @@ public sealed interface MembershipMessage {
             Credential credential,
             Map<String, String> facts)
             implements MembershipMessage {}
+
+    /** The digest of the sender's documents. A receiver with another one offers all of its own. */
+    record Checksum(Digest digest) implements MembershipMessage {}
+
+    /** Documents that the sender has. */
+    record Offer(List<DocumentStamp> stamps) implements MembershipMessage {}
+
+    /** Asks for the documents in some slots. */
+    record Want(List<Digest> slots) implements MembershipMessage {}
+
+    /** The answer to a {@link Want}, or documents that cannot wait for one. */
+    record Delivery(List<SignedDocument> documents) implements MembershipMessage {}
 
     /** A message of a later version, which is ignored. */
     record Unknown(int type) implements MembershipMessage {}

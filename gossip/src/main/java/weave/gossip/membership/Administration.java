@@ -39,7 +39,17 @@ public final class Administration {
             Duration lifetime,
             boolean isReusable,
             boolean isForAdministrator,
-            List<String> addresses) {}
+            List<String> addresses,
+            Grant grant) {
+        /** The terms of a token for permanent hosts without groups. */
+        public TokenTerms(
+                Duration lifetime,
+                boolean isReusable,
+                boolean isForAdministrator,
+                List<String> addresses) {
+            this(lifetime, isReusable, isForAdministrator, addresses, Grant.NONE);
+        }
+    }
 
     Administration(Membership membership, RecordLog log, InstantSource clock) {
         this.membership = membership;
@@ -57,13 +67,20 @@ public final class Administration {
      */
     public JoinToken invite(TokenTerms terms, RandomGenerator random) throws MembershipException {
         JoinToken.requireUsable(terms.addresses());
+        if (terms.isForAdministrator() && terms.grant().isEphemeral()) {
+            throw new MembershipException("an ephemeral host cannot be an administrator");
+        }
         requireRoom(terms.isForAdministrator());
         long id = random.nextLong(1, Long.MAX_VALUE);
         // Rounded up, because a record has whole seconds.
         Instant expires = clock.instant().plus(terms.lifetime()).plusNanos(999_999_999);
         append(
                 new Statement.Invitation(
-                        id, expires, terms.isReusable(), terms.isForAdministrator()));
+                        id,
+                        expires,
+                        terms.isReusable(),
+                        terms.isForAdministrator(),
+                        terms.grant()));
         return new JoinToken(log.founding().id(), id, secretOf(id), terms.addresses());
     }
 
@@ -78,7 +95,11 @@ public final class Administration {
             String why = member.isLive() ? "an administrator already" : "no member any more";
             throw new MembershipException(member.label() + " is " + why);
         }
-        append(new Statement.Certificate(member.key(), member.name(), member.nickName(), true, 0));
+        if (member.isEphemeral()) {
+            throw new MembershipException(
+                    member.label() + " is ephemeral; choose a permanent host");
+        }
+        append(member.certificate().certificate().as(true, 0));
     }
 
     public void demote(Member member) throws MembershipException {
@@ -87,20 +108,23 @@ public final class Administration {
         if (terms.isEmpty()) {
             throw new MembershipException(member.label() + " is not an administrator");
         }
+        adoptDocumentsOf(member);
         append(new Statement.Demotion(member.key(), lastRecordsOf(member), terms));
     }
 
-    /** Revokes a key. What this host knows of its records stays valid. */
+    /** Revokes a key. What this host knows of its records and documents stays valid. */
     public void revoke(Member member) throws MembershipException {
         requireAnother(member, "revoked");
-        if (roster().isRevoked(member.key())) {
+        if (isExpelled(member)) {
             throw new MembershipException(member.label() + " is revoked already");
         }
+        adoptDocumentsOf(member);
         append(new Statement.Revocation(member.key(), lastRecordsOf(member)));
     }
 
     /**
-     * Revokes an administrator's key, and voids its records after an earlier one.
+     * Revokes an administrator's key, and voids its documents, and its records after an earlier
+     * one.
      *
      * @param lastValid a record that the key has signed, or its certificate to void them all
      */
@@ -129,6 +153,64 @@ public final class Administration {
         append(new Statement.Revocation(member.key(), heads));
     }
 
+    /**
+     * Signs the next version of the network's policy.
+     *
+     * @param above a version that the new one exceeds, besides all that this host stores
+     */
+    public SignedDocument publishPolicy(byte[] body, long above) throws MembershipException {
+        long floor = above < SignedDocument.VERSION_MAX ? Math.max(0, above) : 0;
+        long last = membership.policy().map(SignedDocument::version).orElse(0L);
+        return membership.publish(
+                SignedDocument.Kind.POLICY, term().id(), Math.max(floor, last) + 1, body);
+    }
+
+    /** The ephemeral hosts, live or not, that this administrator must expire and then forget. */
+    public List<Member> ephemeralHosts() {
+        return membership.ephemeralHosts().keys().stream()
+                .flatMap(key -> roster().member(key).stream())
+                .filter(Member::isEphemeral)
+                .toList();
+    }
+
+    /** Ends the membership of one of the {@link #ephemeralHosts}. */
+    public void expire(Member member) throws MembershipException {
+        membership.ephemeralHosts().expire(member.key());
+    }
+
+    /** Removes the last trace of one of the {@link #ephemeralHosts}. Its key stays invalid. */
+    public void forget(Member member) throws MembershipException {
+        // Only the list has recorded the use of a single-use token.
+        Optional<IssuedToken> used =
+                issued(member.certificate().certificate().token())
+                        .filter(it -> !it.invitation().isReusable() && !it.isWithdrawn());
+        if (used.isPresent()) {
+            withdraw(used.get());
+        }
+        membership.ephemeralHosts().forget(member.key());
+    }
+
+    /**
+     * Does what received documents ask of an administrator: it moves the departures of permanent
+     * hosts into the log, and completes its own list of ephemeral hosts.
+     */
+    public void settle() throws MembershipException {
+        if (!isAdministrator()) {
+            return;
+        }
+        membership.ephemeralHosts().restore();
+        for (MemberKey key : membership.documents().departed()) {
+            Optional<Member> member =
+                    roster().member(key)
+                            .filter(it -> !it.isEphemeral() && !key.equals(own.publicKey()))
+                            .filter(_ -> !roster().isRevoked(key));
+            if (member.isPresent()) {
+                adoptDocumentsOf(member.get());
+                append(new Statement.Revocation(key, lastRecordsOf(member.get()), true));
+            }
+        }
+    }
+
     /** Whether a proof from {@link JoinToken#prove} is of a token that this host has issued. */
     public boolean isProved(long token, byte[] message, byte[] proof) {
         return MessageDigest.isEqual(JoinToken.proof(secretOf(token), message), proof);
@@ -140,22 +222,30 @@ public final class Administration {
     }
 
     /** Why a {@link #isProved proved} token does not admit a key; empty if it does. */
-    public Optional<Refusal> check(long token, MemberKey key, PeerName name) {
+    public Optional<Refusal> check(long token, Applicant host) {
+        MemberKey key = host.key();
+        Optional<IssuedToken> issued = issued(token);
+        Grant grant = issued.map(it -> it.invitation().grant()).orElse(Grant.NONE);
         Optional<Member> known = roster().member(key);
         if (known.isPresent()) {
             // A live member repeats a request whose answer was lost.
-            boolean isRepeated = known.get().isLive() && known.get().name().equals(name);
-            return isRepeated ? Optional.empty() : Optional.of(Refusal.KEY_REVOKED);
+            boolean isRepeated = known.get().isLive() && known.get().name().equals(host.name());
+            boolean givesOther = !grant.equals(Grant.NONE) && !grant.equals(known.get().grant());
+            return refusalIf(!isRepeated, Refusal.KEY_REVOKED)
+                    .or(() -> refusalIf(givesOther, Refusal.OTHER_GRANT));
         }
-        Optional<IssuedToken> issued = issued(token);
+        if (roster().isRevoked(key)) {
+            return Optional.of(Refusal.KEY_REVOKED);
+        }
         if (issued.isEmpty()) {
             return Optional.of(Refusal.TOKEN_UNKNOWN);
         }
         return issued.get()
                 .refusalAt(clock.instant())
-                .or(() -> refusalIf(roster().holderOf(name).isPresent(), Refusal.NAME_TAKEN))
+                .or(() -> refusalIf(isNameTaken(host), Refusal.NAME_TAKEN))
+                .or(() -> refusalIf(isOutdated(host, grant), Refusal.HOST_OUTDATED))
                 .or(() -> refusalIf(!key.isSound(), Refusal.CERTIFICATE_INVALID))
-                .or(() -> refusalIf(log.bytes() > GROWTH_BYTES_MAX, Refusal.LOG_FULL));
+                .or(() -> refusalIf(isFull(grant), Refusal.LOG_FULL));
     }
 
     /**
@@ -163,18 +253,43 @@ public final class Administration {
      *
      * @throws MembershipException if {@link #check} refuses
      */
-    public Credential admit(long token, MemberKey key, PeerName name, String nickName)
-            throws MembershipException {
-        Optional<Refusal> refusal = check(token, key, name);
+    public Credential admit(long token, Applicant host) throws MembershipException {
+        MemberKey key = host.key();
+        Optional<Refusal> refusal = check(token, host);
         if (refusal.isPresent()) {
             throw new MembershipException(refusal.get().text());
         }
         if (roster().member(key).isEmpty()) {
-            boolean isAdministrator = issued(token).orElseThrow().invitation().isForAdministrator();
-            String clean = NickNames.clean(nickName);
-            append(new Statement.Certificate(key, name, clean, isAdministrator, token));
+            certify(issued(token).orElseThrow().invitation(), host);
         }
         return membership.credentialOf(roster().member(key).orElseThrow());
+    }
+
+    /** Admits a host of this version that brings no departure. */
+    public Credential admit(long token, MemberKey key, PeerName name, String nickName)
+            throws MembershipException {
+        return admit(token, new Applicant(key, name, nickName, true, Optional.empty()));
+    }
+
+    private void certify(Statement.Invitation terms, Applicant host) throws MembershipException {
+        if (roster().holderOf(host.name()).isPresent()) {
+            membership.mergeDocuments(host.departure().stream().toList());
+            settle();
+        }
+        Statement.Certificate certificate =
+                new Statement.Certificate(
+                        host.key(),
+                        host.name(),
+                        NickNames.clean(host.nickName()),
+                        terms.isForAdministrator(),
+                        terms.token(),
+                        host.knowsDocuments(),
+                        terms.grant());
+        if (terms.grant().isEphemeral()) {
+            membership.ephemeralHosts().admit(term().id(), certificate, clock.instant());
+        } else {
+            append(certificate);
+        }
     }
 
     /**
@@ -188,9 +303,49 @@ public final class Administration {
             return;
         }
         LogRecord lost = credential.path().getLast();
-        if (idsOf(roster().termsOf(own.publicKey()).stream()).contains(lost.term())) {
-            Statement.Certificate it = lost.certificate();
-            append(new Statement.Certificate(key, it.name(), it.nickName(), false, it.token()));
+        if (!lost.isEphemeral()
+                && idsOf(roster().termsOf(own.publicKey()).stream()).contains(lost.term())) {
+            append(lost.certificate().as(false, lost.certificate().token()));
+        }
+    }
+
+    private boolean isExpelled(Member member) {
+        return roster().member(member.key())
+                .filter(it -> it.status() == Member.Status.REVOKED)
+                .isPresent();
+    }
+
+    private boolean isNameTaken(Applicant host) {
+        return roster().holderOf(host.name())
+                .filter(holder ->
+                        host.departure()
+                                .filter(it -> membership.isDepartureOf(holder, it))
+                                .isEmpty())
+                .isPresent();
+    }
+
+    /** An older version would ignore its own groups, and admit ephemeral hosts for ever. */
+    private boolean isOutdated(Applicant host, Grant grant) {
+        return !host.knowsDocuments()
+                && (!grant.equals(Grant.NONE) || !membership.documents().lists().isEmpty());
+    }
+
+    private boolean isFull(Grant grant) {
+        return grant.isEphemeral()
+                ? roster().termsOf(own.publicKey()).stream()
+                        .map(LogRecord::id)
+                        .anyMatch(membership.ephemeralHosts()::isFull)
+                : log.bytes() > GROWTH_BYTES_MAX;
+    }
+
+    /** Signs again the documents that would be void once their author has lost its role. */
+    private void adoptDocumentsOf(Member member) throws MembershipException {
+        membership.ephemeralHosts().adopt(term().id(), member.key());
+        Optional<SignedDocument> policy =
+                membership.policy().filter(it -> it.author().equals(member.key()));
+        // At the highest version it has no successor, and becomes void.
+        if (policy.isPresent() && policy.get().version() < SignedDocument.VERSION_MAX) {
+            publishPolicy(policy.get().body(), 0);
         }
     }
 
@@ -224,7 +379,15 @@ public final class Administration {
                     "this host has not received the network's records yet; wait until `weave"
                             + " status connections` shows a member");
         }
-        List<String> names = roster().administrators().stream().map(Member::nickName).toList();
+        List<String> names =
+                roster().administrators().stream()
+                        .map(membership::renamed)
+                        .map(Member::nickName)
+                        .toList();
+        if (names.isEmpty()) {
+            throw new MembershipException(
+                    "every administrator has left; see `weave invite --help` on --new-network");
+        }
         throw new MembershipException(
                 "this host is not an administrator; run the command on "
                         + String.join(" or ", names.subList(0, Math.min(3, names.size()))));

@@ -81,6 +81,10 @@ final class CutResolver {
                 && !standingAgainst(cut.key()).contains(record);
     }
 
+    boolean hadTerm(MemberKey key) {
+        return administrators.contains(key);
+    }
+
     private List<LogRecord> standingAgainst(MemberKey key) {
         return standingByKey.getOrDefault(key, List.of());
     }

@@ -21,6 +21,10 @@ public final class FieldReader {
         return Short.toUnsignedInt(require(Short.BYTES).getShort());
     }
 
+    int i32() throws MembershipException {
+        return require(Integer.BYTES).getInt();
+    }
+
     public long i64() throws MembershipException {
         return require(Long.BYTES).getLong();
     }

@@ -23,6 +23,10 @@ public final class FieldWriter {
         return u8(value >>> Byte.SIZE).u8(value);
     }
 
+    FieldWriter i32(int value) {
+        return bytes(ByteBuffer.allocate(Integer.BYTES).putInt(value).array());
+    }
+
     public FieldWriter i64(long value) {
         return bytes(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
     }

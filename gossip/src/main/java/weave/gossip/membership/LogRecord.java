@@ -130,6 +130,11 @@ public final class LogRecord {
         return statement instanceof Statement.Certificate it && it.isAdministrator();
     }
 
+    /** Whether it is the certificate of an ephemeral host. */
+    boolean isEphemeral() {
+        return statement instanceof Statement.Certificate it && it.grant().isEphemeral();
+    }
+
     /** Whether it has the form of a network's first record, and its founder has signed it. */
     boolean isFounding() {
         return term.equals(Digest.ZERO)

@@ -1,5 +1,7 @@
 package weave.gossip.membership;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import weave.core.peer.PeerName;
 
@@ -8,7 +10,7 @@ import weave.core.peer.PeerName;
  *
  * @param certificate its first valid one, or else its first
  * @param invitedBy the issuer of that certificate; the founder's own key for the founder
- * @param revokedBy present for {@link Status#REVOKED}
+ * @param revokedBy present once the log has a revocation
  */
 public record Member(
         MemberKey key,
@@ -28,12 +30,40 @@ public record Member(
         VOID,
 
         /** The peer name belongs to a senior administrator, or else to an earlier certificate. */
-        DISPLACED
+        DISPLACED,
+
+        /** The host has signed its departure. */
+        LEFT,
+
+        /** An ephemeral host was absent for too long. */
+        EXPIRED
     }
 
     /** Whether the host is admitted. */
     public boolean isLive() {
         return status == Status.ADMINISTRATOR || status == Status.MEMBER;
+    }
+
+    public List<String> groups() {
+        return grant().groups();
+    }
+
+    public boolean isEphemeral() {
+        return grant().isEphemeral();
+    }
+
+    /** The absence after which an ephemeral host's membership ends. */
+    public Optional<Duration> absence() {
+        return grant().absence();
+    }
+
+    Grant grant() {
+        return certificate.certificate().grant();
+    }
+
+    /** The same member under the nickname that it has now. */
+    public Member renamed(String current) {
+        return new Member(key, name, current, status, certificate, invitedBy, revokedBy);
     }
 
     /** Such as {@code 7a:2f:9e:01:02:03(host2)}. */

@@ -3,6 +3,8 @@ package weave.gossip.membership;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import weave.core.peer.PeerName;
 
@@ -44,8 +46,8 @@ public interface MeshMembership {
     boolean isRevoked(PeerName name);
 
     /**
-     * Adds a listener for {@link #use} and each change of the roster. It runs after the mesh has
-     * closed the connections of revoked peers.
+     * Adds a listener for {@link #use} and each change of the roster or the documents. It runs
+     * after the mesh has closed the connections of revoked peers.
      */
     void onChange(Runnable listener);
 
@@ -53,6 +55,19 @@ public interface MeshMembership {
     void describeNetworkBy(Supplier<Map<String, String>> facts);
 
     List<Neighbour> neighbours();
+
+    /** The groups of a member, this host included; none for any other peer. */
+    Set<String> groupsOf(PeerName name);
+
+    /** The live members whose version does not follow documents, or has not said so yet. */
+    List<Member> outdated();
+
+    /**
+     * Sends this host's departure to the connected members.
+     *
+     * @return whether one of them has taken it; this host is then no member any more
+     */
+    CompletableFuture<Boolean> depart();
 
     /** The last refusal of this host, unless a member has admitted it since. */
     Optional<Rejection> rejection();

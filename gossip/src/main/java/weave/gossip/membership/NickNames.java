@@ -1,12 +1,12 @@
 package weave.gossip.membership;
 
 /** Makes a host's own choice of nickname fit for a certificate, a table and a log line. */
-final class NickNames {
+public final class NickNames {
     private static final int LENGTH_MAX = 64;
 
     private NickNames() {}
 
-    static String clean(String nickName) {
+    public static String clean(String nickName) {
         StringBuilder clean = new StringBuilder();
         nickName.codePoints()
                 .limit(LENGTH_MAX)

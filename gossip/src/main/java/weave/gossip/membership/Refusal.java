@@ -14,6 +14,12 @@ public enum Refusal {
     LOG_FULL("full", "the network's membership log is full"),
     NOT_STORED("not-stored", "the token's issuer cannot write to its disk"),
 
+    HOST_LEFT("left", "the host has left the network"),
+    HOST_EXPIRED("absent", "the host was ephemeral, and its membership has ended"),
+    NAME_HAS_GROUPS("groups", "the host's peer name belongs to a member with groups"),
+    HOST_OUTDATED("outdated", "the host's version lacks a feature that the network uses"),
+    OTHER_GRANT("other-grant", "the host is a member with other groups or another lifetime"),
+
     /** Stands for the codes of later versions. */
     OTHER("other", "the reason is unknown to this version");
 

@@ -1,7 +1,9 @@
 package weave.gossip.membership;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -12,13 +14,18 @@ import java.util.Set;
 import weave.core.peer.PeerName;
 
 /**
- * The members and tokens of a network. It depends only on the set of records, not on the order in
- * which they arrived. Immutable.
+ * The members and tokens of a network. It depends only on the set of records and documents, not on
+ * the order in which they arrived. Immutable.
  */
 public final class Roster {
     private final Map<MemberKey, Member> members;
     private final Map<PeerName, Member> liveByName;
     private final Map<MemberKey, MemberKey> revokers = new HashMap<>();
+
+    /** The keys with a revocation that is not a departure. */
+    private final Set<MemberKey> expelled = new HashSet<>();
+
+    private final Set<MemberKey> departed;
     private final Set<PeerName> revokedNames = new HashSet<>();
     private final Set<LogRecord> voided = new HashSet<>();
 
@@ -28,9 +35,11 @@ public final class Roster {
     private final List<IssuedToken> tokens = new ArrayList<>();
     private final List<LogRecord> records;
     private final LateRecords late;
+    private final CutResolver cuts;
 
-    Roster(RecordLog log) {
-        CutResolver cuts = new CutResolver(log);
+    Roster(RecordLog log, Documents documents) {
+        departed = documents.departed();
+        cuts = new CutResolver(log);
         records = log.all().stream().sorted(LogRecord.ORDER).toList();
         members = LinkedHashMap.newLinkedHashMap(records.size());
         liveByName = HashMap.newHashMap(records.size());
@@ -42,7 +51,7 @@ public final class Roster {
                 voided.add(record);
                 late.addVoid(record);
             } else if (record.statement() instanceof Statement.Revocation revocation) {
-                revokers.putIfAbsent(revocation.key(), log.authorOf(record));
+                addRevocation(revocation, log.authorOf(record));
             } else if (record.beginsTerm() && !cuts.hasEnded(record)) {
                 terms.put(record.id(), record);
             } else if (record.beginsTerm() && cuts.hasEndedForGood(record)) {
@@ -50,6 +59,8 @@ public final class Roster {
             }
         }
         listMembers(log);
+        listEphemeralHosts(log, documents.lists());
+        revokedNames.removeIf(liveByName::containsKey);
         listTokens(log);
     }
 
@@ -67,7 +78,7 @@ public final class Roster {
         return Optional.ofNullable(liveByName.get(name));
     }
 
-    /** The peer names whose certificates are all revoked or void. */
+    /** The peer names with a revoked, void or expired certificate, and no valid one. */
     public Set<PeerName> revokedNames() {
         return Collections.unmodifiableSet(revokedNames);
     }
@@ -103,6 +114,11 @@ public final class Roster {
         return late;
     }
 
+    /** Whether a key is or was an administrator. */
+    boolean hadTerm(MemberKey key) {
+        return cuts.hadTerm(key);
+    }
+
     boolean isRunning(Digest term) {
         return terms.containsKey(term);
     }
@@ -110,6 +126,14 @@ public final class Roster {
     /** The running terms of a key, the senior one first. */
     List<LogRecord> termsOf(MemberKey key) {
         return terms.values().stream().filter(one -> one.certificate().key().equals(key)).toList();
+    }
+
+    private void addRevocation(Statement.Revocation revocation, MemberKey author) {
+        if (revocation.isDeparture()) {
+            revokers.putIfAbsent(revocation.key(), author);
+        } else if (expelled.add(revocation.key())) {
+            revokers.put(revocation.key(), author);
+        }
     }
 
     private void listMembers(RecordLog log) {
@@ -127,21 +151,43 @@ public final class Roster {
         Map<PeerName, MemberKey> reserved = new HashMap<>();
         for (LogRecord term : terms.values()) {
             MemberKey key = term.certificate().key();
-            reserved.putIfAbsent(certificates.get(key).certificate().name(), key);
+            if (!departed.contains(key)) {
+                reserved.putIfAbsent(certificates.get(key).certificate().name(), key);
+            }
         }
         for (LogRecord record : certificates.values()) {
-            Statement.Certificate it = record.certificate();
-            add(
-                    new Member(
-                            it.key(),
-                            it.name(),
-                            it.nickName(),
-                            statusOf(record, reserved.get(it.name())),
-                            record,
-                            log.authorOf(record),
-                            Optional.ofNullable(revokers.get(it.key()))));
+            add(log, record, statusOf(record, reserved.get(record.certificate().name())));
         }
-        revokedNames.removeIf(liveByName::containsKey);
+    }
+
+    /** They follow the permanent hosts, which keep a contested name. */
+    private void listEphemeralHosts(RecordLog log, Collection<EphemeralList> lists) {
+        List<EphemeralList.Entry> entries =
+                lists.stream()
+                        .filter(list -> isRunning(list.term()))
+                        .flatMap(list -> list.entries().stream())
+                        .filter(it ->
+                                log.find(it.record().term())
+                                        .filter(LogRecord::beginsTerm)
+                                        .isPresent())
+                        .sorted(Comparator.comparing(it -> !it.isExpired()))
+                        .toList();
+        for (EphemeralList.Entry entry : entries) {
+            if (!members.containsKey(entry.key())) {
+                boolean isExpired = entry.isExpired() && endOf(entry.key()).isEmpty();
+                add(
+                        log,
+                        entry.record(),
+                        isExpired ? Member.Status.EXPIRED : statusOf(entry.record(), null));
+            }
+        }
+    }
+
+    private Optional<Member.Status> endOf(MemberKey key) {
+        return expelled.contains(key)
+                ? Optional.of(Member.Status.REVOKED)
+                : Optional.of(Member.Status.LEFT)
+                        .filter(_ -> isRevoked(key) || departed.contains(key));
     }
 
     /**
@@ -149,8 +195,9 @@ public final class Roster {
      */
     private Member.Status statusOf(LogRecord record, MemberKey administrator) {
         Statement.Certificate it = record.certificate();
-        if (isRevoked(it.key())) {
-            return Member.Status.REVOKED;
+        Optional<Member.Status> end = endOf(it.key());
+        if (end.isPresent()) {
+            return end.get();
         }
         if (isVoid(record)) {
             return Member.Status.VOID;
@@ -163,11 +210,22 @@ public final class Roster {
                 : Member.Status.MEMBER;
     }
 
-    private void add(Member member) {
+    private void add(RecordLog log, LogRecord record, Member.Status status) {
+        Statement.Certificate it = record.certificate();
+        Optional<MemberKey> revoker = Optional.ofNullable(revokers.get(it.key()));
+        Member member =
+                new Member(
+                        it.key(),
+                        it.name(),
+                        it.nickName(),
+                        status,
+                        record,
+                        log.authorOf(record),
+                        revoker);
         members.put(member.key(), member);
         if (member.isLive()) {
             liveByName.put(member.name(), member);
-        } else {
+        } else if (status != Member.Status.LEFT) {
             revokedNames.add(member.name());
         }
     }
@@ -182,6 +240,9 @@ public final class Roster {
                 withdrawn.add(it.token());
             }
         }
+        members.values().stream()
+                .filter(Member::isEphemeral)
+                .forEach(it -> uses.merge(it.certificate().certificate().token(), 1, Integer::sum));
         for (LogRecord record : records) {
             if (record.statement() instanceof Statement.Invitation it) {
                 boolean hasEnded = withdrawn.contains(it.token()) || !isRunning(record.term());

@@ -11,13 +11,42 @@ public sealed interface Statement {
      * the records that its holder signs.
      *
      * @param token the id of the invitation that was redeemed; 0 for none
+     * @param knowsDocuments whether the host joined with a version that follows {@link
+     *     SignedDocument}s
      */
     record Certificate(
-            MemberKey key, PeerName name, String nickName, boolean isAdministrator, long token)
-            implements Statement {}
+            MemberKey key,
+            PeerName name,
+            String nickName,
+            boolean isAdministrator,
+            long token,
+            boolean knowsDocuments,
+            Grant grant)
+            implements Statement {
+        /** A certificate without the fields that were added to the first format. */
+        public Certificate(
+                MemberKey key,
+                PeerName name,
+                String nickName,
+                boolean isAdministrator,
+                long token) {
+            this(key, name, nickName, isAdministrator, token, false, Grant.NONE);
+        }
+
+        /** The same host in another role. */
+        Certificate as(boolean administrator, long redeemed) {
+            return new Certificate(
+                    key, name, nickName, administrator, redeemed, knowsDocuments, grant);
+        }
+    }
 
     /** Announces a token. Its secret stays with the issuer. */
-    record Invitation(long token, Instant expires, boolean isReusable, boolean isForAdministrator)
+    record Invitation(
+            long token,
+            Instant expires,
+            boolean isReusable,
+            boolean isForAdministrator,
+            Grant grant)
             implements Statement {}
 
     /** Ends a token early. */
@@ -34,10 +63,18 @@ public sealed interface Statement {
         boolean ends(Digest term);
     }
 
-    /** Expels a key, and ends all its terms. */
-    record Revocation(MemberKey key, List<Digest> lastValid) implements Cut {
+    /**
+     * Expels a key, and ends all its terms.
+     *
+     * @param isDeparture whether it records that the host has left by itself
+     */
+    record Revocation(MemberKey key, List<Digest> lastValid, boolean isDeparture) implements Cut {
         public Revocation {
             lastValid = List.copyOf(lastValid);
+        }
+
+        public Revocation(MemberKey key, List<Digest> lastValid) {
+            this(key, lastValid, false);
         }
 
         @Override

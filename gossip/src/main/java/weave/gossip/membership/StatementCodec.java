@@ -15,6 +15,9 @@ final class StatementCodec {
 
     private static final int ADMINISTRATOR = 1;
     private static final int REUSABLE = 2;
+    private static final int KNOWS_DOCUMENTS = 4;
+    private static final int HAS_GRANT = 8;
+    private static final int DEPARTURE = 1;
 
     private StatementCodec() {}
 
@@ -24,14 +27,17 @@ final class StatementCodec {
                 switch (statement) {
                     case Statement.Certificate it -> {
                         body.bytes(it.key().bytes()).bytes(it.name().toBytes());
-                        body.u8(it.isAdministrator() ? ADMINISTRATOR : 0).i64(it.token());
-                        body.text(it.nickName());
+                        int role = it.isAdministrator() ? ADMINISTRATOR : 0;
+                        int version = it.knowsDocuments() ? KNOWS_DOCUMENTS : 0;
+                        body.u8(role | version | flagOf(it.grant())).i64(it.token());
+                        write(it.grant(), body.text(it.nickName()));
                         yield CERTIFICATE;
                     }
                     case Statement.Invitation it -> {
                         int role = it.isForAdministrator() ? ADMINISTRATOR : 0;
                         body.i64(it.token()).i64(it.expires().getEpochSecond());
-                        body.u8(role | (it.isReusable() ? REUSABLE : 0));
+                        body.u8(role | (it.isReusable() ? REUSABLE : 0) | flagOf(it.grant()));
+                        write(it.grant(), body);
                         yield INVITATION;
                     }
                     case Statement.Withdrawal it -> {
@@ -40,6 +46,9 @@ final class StatementCodec {
                     }
                     case Statement.Revocation it -> {
                         write(it.lastValid(), body.bytes(it.key().bytes()));
+                        if (it.isDeparture()) {
+                            body.u8(DEPARTURE);
+                        }
                         yield REVOCATION;
                     }
                     case Statement.Demotion it -> {
@@ -59,7 +68,11 @@ final class StatementCodec {
             case CERTIFICATE -> certificate(in);
             case INVITATION -> invitation(in);
             case WITHDRAWAL -> new Statement.Withdrawal(in.i64());
-            case REVOCATION -> new Statement.Revocation(MemberKey.read(in), digests(in));
+            case REVOCATION ->
+                    new Statement.Revocation(
+                            MemberKey.read(in),
+                            digests(in),
+                            in.hasMore() && (in.u8() & DEPARTURE) != 0);
             case DEMOTION -> new Statement.Demotion(MemberKey.read(in), digests(in), digests(in));
             default -> new Statement.Unknown(kind);
         };
@@ -68,10 +81,16 @@ final class StatementCodec {
     private static Statement certificate(FieldReader in) throws MembershipException {
         MemberKey key = MemberKey.read(in);
         PeerName name = PeerName.fromBytes(in.bytes(PeerName.LENGTH));
-        boolean isAdministrator = (in.u8() & ADMINISTRATOR) != 0;
+        int flags = in.u8();
         long token = in.i64();
         return new Statement.Certificate(
-                key, name, NickNames.clean(in.text()), isAdministrator, token);
+                key,
+                name,
+                NickNames.clean(in.text()),
+                (flags & ADMINISTRATOR) != 0,
+                token,
+                (flags & KNOWS_DOCUMENTS) != 0,
+                grant(in, flags));
     }
 
     private static Statement invitation(FieldReader in) throws MembershipException {
@@ -79,7 +98,25 @@ final class StatementCodec {
         Instant expires = in.time();
         int flags = in.u8();
         return new Statement.Invitation(
-                token, expires, (flags & REUSABLE) != 0, (flags & ADMINISTRATOR) != 0);
+                token,
+                expires,
+                (flags & REUSABLE) != 0,
+                (flags & ADMINISTRATOR) != 0,
+                grant(in, flags));
+    }
+
+    private static int flagOf(Grant grant) {
+        return grant.equals(Grant.NONE) ? 0 : HAS_GRANT;
+    }
+
+    private static void write(Grant grant, FieldWriter out) {
+        if (flagOf(grant) != 0) {
+            grant.write(out);
+        }
+    }
+
+    private static Grant grant(FieldReader in, int flags) throws MembershipException {
+        return (flags & HAS_GRANT) == 0 ? Grant.NONE : Grant.read(in);
     }
 
     private static void write(List<Digest> digests, FieldWriter out) {

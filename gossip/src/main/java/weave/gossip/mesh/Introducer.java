@@ -156,7 +156,7 @@ final class Introducer {
                             own,
                             member.prove(own),
                             member.request().get(),
-                            done.remote().nickName(),
+                            done.remote(),
                             parts.members().facts())
                     .thenAccept(answer -> send(done, answer));
         }
@@ -236,8 +236,7 @@ final class Introducer {
     Authentication authentication(IntroductionResult.Done done, Consumer<ProtocolMessage> sender)
             throws MeshException {
         MemberSession session =
-                new MemberSession(
-                        parts.loop(), parts.members()::current, member, done.remote(), sender);
+                new MemberSession(parts.loop(), parts.members(), member, done.remote(), sender);
         boolean hasKeyring = done.remote().others().containsKey(PasswordProofs.FEATURE);
         if (done.sessionKey() == null) {
             if (hasKeyring && hasSecrets()) {

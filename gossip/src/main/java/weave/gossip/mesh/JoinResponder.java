@@ -7,14 +7,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import weave.gossip.join.DocumentFeatures;
 import weave.gossip.join.JoinRequest;
 import weave.gossip.join.MemberProof;
 import weave.gossip.join.MembershipMessage;
 import weave.gossip.membership.Administration;
+import weave.gossip.membership.Applicant;
 import weave.gossip.membership.Credential;
 import weave.gossip.membership.Membership;
 import weave.gossip.membership.MembershipException;
 import weave.gossip.membership.Refusal;
+import weave.gossip.wire.Features;
 
 /** Answers a proved {@link JoinRequest}. A certificate is sent only once it is on disk. */
 final class JoinResponder {
@@ -30,10 +33,11 @@ final class JoinResponder {
             Membership own,
             MemberProof proof,
             JoinRequest request,
-            String nickName,
+            Features features,
             Map<String, String> facts) {
         Administration issuer = own.administration();
-        Optional<Refusal> refusal = issuer.check(request.token(), request.key(), request.name());
+        Applicant host = DocumentFeatures.applicant(request, features);
+        Optional<Refusal> refusal = issuer.check(request.token(), host);
         if (refusal.isPresent()) {
             return refuse(request, refusal.get());
         }
@@ -48,14 +52,23 @@ final class JoinResponder {
         if (request.isPreview()) {
             return CompletableFuture.completedFuture(welcome.apply(new Credential(List.of())));
         }
+        // If the disk fails, no certificate must have used the token up or taken the name.
+        return own.saveAgain()
+                .thenCompose(_ -> admit(own, request, host, welcome))
+                .exceptionallyCompose(_ -> refuse(request, Refusal.NOT_STORED));
+    }
+
+    private static CompletableFuture<MembershipMessage> admit(
+            Membership own,
+            JoinRequest request,
+            Applicant host,
+            Function<Credential, MembershipMessage> welcome) {
+        Administration issuer = own.administration();
         try {
-            Credential credential =
-                    issuer.admit(request.token(), request.key(), request.name(), nickName);
-            return own.saved()
-                    .thenApply(_ -> welcome.apply(credential))
-                    .exceptionallyCompose(_ -> refuse(request, Refusal.NOT_STORED));
+            Credential credential = issuer.admit(request.token(), host);
+            return own.saved().thenApply(_ -> welcome.apply(credential));
         } catch (MembershipException _) {
-            return refuse(request, Refusal.LOG_FULL);
+            return refuse(request, issuer.check(request.token(), host).orElse(Refusal.LOG_FULL));
         }
     }
 

@@ -1,36 +1,71 @@
 package weave.gossip.mesh;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.gossip.crypto.Keyring;
 import weave.gossip.crypto.Password;
+import weave.gossip.membership.Digest;
 import weave.gossip.membership.HostIdentity;
 import weave.gossip.membership.JoinToken;
 import weave.gossip.membership.LogRecord;
+import weave.gossip.membership.Member;
 import weave.gossip.membership.Membership;
+import weave.gossip.membership.MembershipException;
 import weave.gossip.membership.MeshMembership;
+import weave.gossip.membership.Openness;
 import weave.gossip.membership.Refusal;
+import weave.gossip.membership.Roster;
+import weave.gossip.membership.SignedDocument;
 import weave.gossip.membership.Statement;
+import weave.kernel.link.Neighbour;
 
-/** Applies the roster to the mesh's connections, and announces new records to the neighbours. */
+/**
+ * Applies the roster to the mesh's connections, and announces new records and documents to the
+ * neighbours.
+ */
 final class MemberConnections implements MeshMembership {
+    private static final Logger LOG = System.getLogger(MeshRouter.LOGGER);
+    private static final long DEPARTURE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private final PeerName self;
+    private final ControlLoop loop;
     private final Neighbours neighbours;
     private final ConnectionMaker connectionMaker;
     private final UnattendedPeers unattended;
     private final Delayed announcement;
+    private final Delayed offering;
+    private final Delayed duties;
+    private final Map<Digest, Long> fetchNanos = new HashMap<>();
+
+    /** The documents that are new since the last offer, by slot. */
+    private final Map<Digest, SignedDocument> unoffered = new LinkedHashMap<>();
+
+    private Openness openness = Openness.CLOSED;
+
+    /** Completed when a member has taken this host's departure, or none has in time. */
+    private CompletableFuture<Boolean> departure = CompletableFuture.completedFuture(false);
+
     private final List<Runnable> listeners = new ArrayList<>();
     private Supplier<Map<String, String>> facts = Map::of;
     private Optional<Membership> current = Optional.empty();
     private Optional<Rejection> rejection = Optional.empty();
     private Set<PeerName> revoked = Set.of();
+
+    /** The roster by which the connections were last judged. */
+    private Roster applied;
 
     /** {@code null} on a host that is no member. */
     private Password networkKey;
@@ -45,6 +80,9 @@ final class MemberConnections implements MeshMembership {
             ConnectionMaker connectionMaker,
             UnattendedPeers unattended) {
         this.self = self;
+        this.loop = loop;
+        this.offering = new Delayed(loop, times.recordsDelay(), this::offer);
+        this.duties = new Delayed(loop, times.recordsDelay(), this::doDuties);
         this.neighbours = neighbours;
         this.connectionMaker = connectionMaker;
         this.unattended = unattended;
@@ -61,12 +99,13 @@ final class MemberConnections implements MeshMembership {
                             + ", not "
                             + self);
         }
-        current.ifPresent(earlier -> earlier.onRecords(_ -> {}));
+        current.ifPresent(earlier -> earlier.onChange(_ -> {}, _ -> {}));
         current = Optional.of(membership);
         rejection = Optional.empty();
         networkKey = new Password("of the network", identity.networkKey());
         joinKey = new Password("for joining", JoinToken.joinKey(identity.network()));
-        membership.onRecords(this::added);
+        unoffered.clear();
+        membership.onChange(this::added, this::documentsAdded);
         apply(true);
     }
 
@@ -101,6 +140,64 @@ final class MemberConnections implements MeshMembership {
         return rejection;
     }
 
+    @Override
+    public Set<String> groupsOf(PeerName name) {
+        if (current.isEmpty()) {
+            return Set.of();
+        }
+        HostIdentity identity = current.get().identity();
+        Roster roster = current.get().roster();
+        boolean isUnlisted =
+                name.equals(self) && roster.member(identity.key().publicKey()).isEmpty();
+        return Set.copyOf(
+                isUnlisted
+                        ? identity.certificate().grant().groups()
+                        : roster.holderOf(name).map(Member::groups).orElse(List.of()));
+    }
+
+    @Override
+    public List<Member> outdated() {
+        return current.stream()
+                .flatMap(own ->
+                        own.roster().members().stream()
+                                .filter(it -> it.isLive() && !it.name().equals(self))
+                                .filter(it -> !knowsDocuments(own, it)))
+                .toList();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> depart() {
+        List<DocumentExchange> members = exchanges().toList();
+        if (members.isEmpty() || !departure.isDone()) {
+            return members.isEmpty() ? CompletableFuture.completedFuture(false) : departure.copy();
+        }
+        Membership own = current.orElseThrow();
+        List<SignedDocument> signed = List.of(own.signDeparture());
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        departure = answer;
+        loop.schedule(DEPARTURE_TIMEOUT_NANOS, () -> answer.complete(false));
+        members.forEach(it -> it.push(signed));
+        return answer.thenApply(isTaken -> {
+            if (isTaken) {
+                own.mergeDocuments(signed);
+            }
+            return isTaken;
+        });
+    }
+
+    /** Notes how this host admits peers without a certificate, for the other members. */
+    void keyringChanged(Keyring keyring) {
+        openness = new Openness(keyring.acceptsUnencrypted(), !keyring.isEmpty());
+        if (current.isPresent()) {
+            duties.request();
+        }
+    }
+
+    /** When each slot was requested from a neighbour. */
+    Map<Digest, Long> fetchNanos() {
+        return fetchNanos;
+    }
+
     /** The secrets with which this host dials: its passwords, then the network's key. */
     List<Password> secretsToDial(Keyring keyring) {
         return append(keyring.passwords(), networkKey);
@@ -128,6 +225,10 @@ final class MemberConnections implements MeshMembership {
     /** Notes a peer's refusal of this host; returns the reason for closing the connection. */
     MeshException rejectedBy(String host, Refusal reason) {
         rejection = Optional.of(new Rejection(host, reason));
+        if (reason == Refusal.HOST_LEFT) {
+            CompletableFuture<Boolean> answer = departure;
+            loop.schedule(0, () -> answer.complete(true));
+        }
         return new MeshException(Refusal.BY_PEER + reason.text(), CloseCause.REFUSED);
     }
 
@@ -136,14 +237,23 @@ final class MemberConnections implements MeshMembership {
         rejection = Optional.empty();
     }
 
-    /** Repairs any exchange of records that has stopped short. */
+    /** Repairs any exchange of records or documents that has stopped short. */
     void announceTo(List<PeerName> some) {
-        some.forEach(name ->
-                neighbours.find(name).ifPresent(it -> it.authentication().session().announce()));
+        for (PeerName name : some) {
+            neighbours
+                    .find(name)
+                    .map(it -> it.authentication().session())
+                    .ifPresent(session -> {
+                        session.announce();
+                        session.documents().ifPresent(DocumentExchange::compare);
+                    });
+        }
     }
 
     void stop() {
         announcement.cancel();
+        offering.cancel();
+        duties.cancel();
     }
 
     private static List<Password> append(List<Password> secrets, Password last) {
@@ -164,6 +274,49 @@ final class MemberConnections implements MeshMembership {
         }
     }
 
+    private void documentsAdded(List<SignedDocument> documents) {
+        documents.forEach(it -> unoffered.put(it.stamp().slot(), it));
+        offering.request();
+        if (applied == current.orElseThrow().roster()) {
+            notifyListeners();
+        } else {
+            apply(
+                    revoked.stream()
+                            .anyMatch(name -> current.get().roster().holderOf(name).isPresent()));
+        }
+    }
+
+    private void offer() {
+        List<SignedDocument> documents = List.copyOf(unoffered.values());
+        unoffered.clear();
+        exchanges().forEach(it -> it.offer(documents));
+    }
+
+    private Stream<DocumentExchange> exchanges() {
+        return neighbours.all().stream()
+                .flatMap(it -> it.authentication().session().documents().stream());
+    }
+
+    /** A neighbour's handshake is more recent than the log: it may have been rolled back. */
+    private boolean knowsDocuments(Membership own, Member member) {
+        return neighbours
+                .find(member.name())
+                .map(it -> it.authentication().session())
+                .filter(it -> it.verdict().isMember())
+                .map(MemberSession::knowsDocuments)
+                .orElseGet(() -> own.knowsDocuments(member));
+    }
+
+    private void doDuties() {
+        Membership own = current.orElseThrow();
+        try {
+            own.declare(openness);
+            own.administration().settle();
+        } catch (MembershipException e) {
+            LOG.log(Level.WARNING, "cannot update the membership: " + e.getMessage());
+        }
+    }
+
     /** New members and tokens are batched. They are admitted by their credentials meanwhile. */
     private boolean isUrgent(LogRecord record) {
         return switch (record.statement()) {
@@ -174,6 +327,7 @@ final class MemberConnections implements MeshMembership {
     }
 
     private void apply(boolean mayAdmitMore) {
+        applied = current.orElseThrow().roster();
         Set<PeerName> before = revoked;
         revoked = new HashSet<>(current.orElseThrow().roster().revokedNames());
         revoked.remove(self);
@@ -187,6 +341,11 @@ final class MemberConnections implements MeshMembership {
         if (mayAdmitMore && !connectionMaker.targets().isEmpty()) {
             connectionMaker.retryRefused();
         }
+        notifyListeners();
+    }
+
+    private void notifyListeners() {
+        duties.request();
         List.copyOf(listeners).forEach(Runnable::run);
     }
 

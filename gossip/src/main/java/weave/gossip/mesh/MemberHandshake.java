@@ -6,6 +6,7 @@ import java.util.Optional;
 import weave.core.peer.PeerName;
 import weave.gossip.handshake.Authenticator;
 import weave.gossip.handshake.Transcript;
+import weave.gossip.join.DocumentFeatures;
 import weave.gossip.join.JoinHandshake;
 import weave.gossip.join.JoinRequest;
 import weave.gossip.join.MemberProof;
@@ -46,8 +47,12 @@ final class MemberHandshake implements Authenticator {
     @Override
     public Map<String, String> offer(byte[] hash) {
         return membership == null
-                ? Map.of()
-                : Map.of(MemberProof.FEATURE, MemberProof.of(membership, true, hash).toFeature());
+                ? Map.of(DocumentFeatures.FEATURE, "")
+                : Map.of(
+                        MemberProof.FEATURE,
+                        MemberProof.of(membership, true, hash).toFeature(),
+                        DocumentFeatures.FEATURE,
+                        DocumentFeatures.valueOf(membership));
     }
 
     @Override
@@ -84,6 +89,9 @@ final class MemberHandshake implements Authenticator {
         Map<String, String> features = new LinkedHashMap<>(own);
         if (membership != null && transcript != null) {
             features.put(MemberProof.FEATURE, prove(membership).toFeature());
+            features.put(DocumentFeatures.FEATURE, DocumentFeatures.valueOf(membership));
+        } else if (transcript != null) {
+            features.put(DocumentFeatures.FEATURE, "");
         }
         return features;
     }

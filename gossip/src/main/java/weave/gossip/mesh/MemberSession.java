@@ -1,12 +1,15 @@
 package weave.gossip.mesh;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import weave.core.peer.PeerName;
+import weave.gossip.join.DocumentFeatures;
 import weave.gossip.join.MemberProof;
 import weave.gossip.join.MembershipMessage;
+import weave.gossip.membership.Digest;
 import weave.gossip.membership.Head;
 import weave.gossip.membership.LogRecord;
 import weave.gossip.membership.Membership;
@@ -18,19 +21,26 @@ import weave.gossip.wire.ProtocolMessage;
 
 /**
  * Membership on one introduced connection: the proofs of both ends, and between members the
- * exchange of records.
+ * exchange of records and documents.
  */
 final class MemberSession {
     /** A summary of two bytes asks for the whole log. This sends a full one once a second. */
-    private static final long PAUSE_NANOS_PER_BYTE = 120;
+    static final long PAUSE_NANOS_PER_BYTE = 120;
 
     private final ControlLoop loop;
     private final Supplier<Optional<Membership>> current;
+    private final Map<Digest, Long> fetchNanos;
     private final MemberHandshake handshake;
     private final PeerName remoteName;
 
     /** Whether the other end takes membership messages. */
     private final boolean isUnderstood;
+
+    /** The other end's digest at the handshake; {@code null} if its version has no documents. */
+    private final String remoteDocuments;
+
+    /** Present while this is a link between members that both follow documents. */
+    private Optional<DocumentExchange> documents = Optional.empty();
 
     private Consumer<ProtocolMessage> sender;
     private Optional<Membership> proved;
@@ -52,12 +62,14 @@ final class MemberSession {
 
     MemberSession(
             ControlLoop loop,
-            Supplier<Optional<Membership>> current,
+            MemberConnections members,
             MemberHandshake handshake,
             Features remote,
             Consumer<ProtocolMessage> sender) {
         this.loop = loop;
-        this.current = current;
+        this.current = members::current;
+        this.fetchNanos = members.fetchNanos();
+        this.remoteDocuments = remote.others().get(DocumentFeatures.FEATURE);
         this.handshake = handshake;
         this.remoteName = remote.name();
         this.sender = sender;
@@ -101,11 +113,48 @@ final class MemberSession {
         }
         if (!verdict().isMember()) {
             synchronised = null;
+            endDocuments();
         } else if (synchronised != own) {
             synchronised = own;
             boolean isMutual = isAdded && handshake.announced().orElse(null) == own;
             send(new MembershipMessage.Summary(own.heads(), !isMutual));
+            beginDocuments(own);
         }
+    }
+
+    boolean knowsDocuments() {
+        return remoteDocuments != null;
+    }
+
+    Optional<DocumentExchange> documents() {
+        return documents;
+    }
+
+    private void beginDocuments(Membership own) {
+        if (knowsDocuments()) {
+            DocumentExchange exchange = exchangeOf(own);
+            if (!remoteDocuments.equals(DocumentFeatures.valueOf(own))) {
+                exchange.offer(own.documents().all());
+            }
+            // The other end may have seen this host as a member earlier, and offered in vain.
+            if (handshake.announced().orElse(null) != own || !proof.equals(handshake.proof())) {
+                exchange.compare();
+            }
+        }
+    }
+
+    /** An offer can arrive before the connection has been added. */
+    private DocumentExchange exchangeOf(Membership own) {
+        if (documents.filter(it -> it.isOf(own)).isEmpty()) {
+            endDocuments();
+            documents = Optional.of(new DocumentExchange(loop, own, fetchNanos, this::send));
+        }
+        return documents.orElseThrow();
+    }
+
+    private void endDocuments() {
+        documents.ifPresent(DocumentExchange::close);
+        documents = Optional.empty();
     }
 
     /** Tells a member which records this host has. */
@@ -128,6 +177,7 @@ final class MemberSession {
     /** Lets go of the connection. The verdict is still needed after it has ended. */
     void close() {
         sender = _ -> {};
+        endDocuments();
         deferred = null;
         if (pause != null) {
             pause.cancel();
@@ -160,7 +210,9 @@ final class MemberSession {
             }
             case MembershipMessage.Records it when own.isPresent() ->
                     merge(own.get(), it.records());
-            default -> {}
+            default ->
+                    own.filter(_ -> knowsDocuments())
+                            .ifPresent(it -> exchangeOf(it).receive(message));
         }
     }
 
@@ -186,6 +238,7 @@ final class MemberSession {
         }
         List<LogRecord> missing = own.missingFrom(theirs.heads());
         if (!missing.isEmpty()) {
+            documents.ifPresent(it -> it.push(own.adoptionsFor(missing)));
             ProtocolMessage records = new MembershipMessage.Records(missing).encode();
             pause = loop.schedule(PAUSE_NANOS_PER_BYTE * records.payload().length, this::resume);
             sender.accept(records);

@@ -23,6 +23,10 @@ record MemberVerdict(boolean isMember, Optional<Refusal> refusal) {
                     membership.check(proof.get().key(), name, proof.get().credential());
             return new MemberVerdict(refusal.isEmpty(), refusal);
         }
+        // Policies select a host's groups by its name, so only the member's key may use that.
+        if (membership.roster().holderOf(name).filter(it -> !it.groups().isEmpty()).isPresent()) {
+            return new MemberVerdict(false, Optional.of(Refusal.NAME_HAS_GROUPS));
+        }
         return membership.roster().revokedNames().contains(name)
                 ? new MemberVerdict(false, Optional.of(Refusal.KEY_REVOKED))
                 : STRANGER;

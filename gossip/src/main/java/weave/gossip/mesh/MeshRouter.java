@@ -122,6 +122,7 @@ public final class MeshRouter implements Mesh {
         this.members =
                 new MemberConnections(
                         config.name(), times, loop, neighbours, connectionMaker, unattended);
+        members.keyringChanged(keyring);
         gossiper.dropFrom(members::isRevoked);
         LocalPeer localPeer =
                 new LocalPeer(peers, neighbours, routes, topology, gossiper, connectionMaker);
@@ -277,6 +278,7 @@ public final class MeshRouter implements Mesh {
             throw new IllegalArgumentException("a running mesh cannot disable encryption");
         }
         keyring = next;
+        members.keyringChanged(next);
         if (begun) {
             connectionMaker.retryRefused();
         }

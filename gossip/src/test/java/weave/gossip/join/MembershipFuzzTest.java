@@ -13,7 +13,9 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,13 +26,17 @@ import weave.gossip.membership.Credential;
 import weave.gossip.membership.Digest;
 import weave.gossip.membership.FieldReader;
 import weave.gossip.membership.FieldWriter;
+import weave.gossip.membership.Grant;
 import weave.gossip.membership.HostIdentity;
 import weave.gossip.membership.JoinToken;
 import weave.gossip.membership.LogRecord;
 import weave.gossip.membership.Member;
+import weave.gossip.membership.MemberKey;
 import weave.gossip.membership.Membership;
 import weave.gossip.membership.MembershipException;
+import weave.gossip.membership.Openness;
 import weave.gossip.membership.Refusal;
+import weave.gossip.membership.SignedDocument;
 import weave.gossip.membership.SigningKey;
 import weave.testkit.Seed;
 
@@ -69,6 +75,13 @@ class MembershipFuzzTest {
         Credential credential = issuer.admit(token.id(), key.publicKey(), NAME, "host2");
         identity = HostIdentity.of(key, founder.founding(), credential);
         proof = MemberProof.of(open(identity), true, TRANSCRIPT.ofDialler());
+        Grant grant = Grant.of(List.of("web", "db"), Optional.of(Duration.ofHours(1)));
+        var terms =
+                new Administration.TokenTerms(Duration.ofHours(1), true, false, addresses, grant);
+        MemberKey ephemeral = SigningKey.generate(random).publicKey();
+        issuer.admit(issuer.invite(terms, random).id(), ephemeral, new PeerName(3), "host3");
+        issuer.publishPolicy(ascii("rules"), 0);
+        network.declare(new Openness(true, false));
         Member member = network.roster().member(key.publicKey()).orElseThrow();
         issuer.withdraw(network.roster().tokens().getFirst());
         issuer.demote(member);
@@ -99,6 +112,37 @@ class MembershipFuzzTest {
                         byte[] signature = founder.key().sign("weaved record", input);
                         byte[] signed = new FieldWriter().bytes(input).bytes(signature).toBytes();
                         network.merge(LogRecord.readAll(new FieldReader(signed)));
+                        assertTrue(network.administration().isAdministrator());
+                    });
+        }
+    }
+
+    @Test
+    void shouldAddOnlyGenuineDocumentsWhenADeliveryIsDamaged() throws MembershipException {
+        List<SignedDocument> genuine = network.documents().all();
+        Membership host = open(founder);
+        fuzz(
+                new MembershipMessage.Delivery(genuine).encode().payload(),
+                input -> {
+                    if (MembershipMessage.decode(input) instanceof MembershipMessage.Delivery it) {
+                        host.mergeDocuments(it.documents());
+                    }
+                    assertTrue(genuine.containsAll(host.documents().all()));
+                });
+        assertEquals(Set.copyOf(genuine), Set.copyOf(host.documents().all()));
+    }
+
+    @Test
+    void shouldEvaluateOrIgnoreADocumentWhenAnAdministratorSignsNonsense() {
+        for (SignedDocument document : network.documents().all()) {
+            fuzz(
+                    ROUNDS / 3,
+                    Arrays.copyOf(document.encode(), document.length() - 64),
+                    input -> {
+                        byte[] signature = founder.key().sign("weaved document", input);
+                        byte[] signed = new FieldWriter().bytes(input).bytes(signature).toBytes();
+                        network.mergeDocuments(List.of(SignedDocument.decode(signed)));
+                        network.administration().settle();
                         assertTrue(network.administration().isAdministrator());
                     });
         }
@@ -143,6 +187,10 @@ class MembershipFuzzTest {
                         new MembershipMessage.Summary(network.heads(), true),
                         new MembershipMessage.Records(network.roster().records()),
                         new MembershipMessage.Refused(Refusal.KEY_REVOKED),
+                        new MembershipMessage.Checksum(network.documents().digest()),
+                        new MembershipMessage.Offer(
+                                List.of(network.policy().orElseThrow().stamp())),
+                        new MembershipMessage.Want(List.of(founder.network())),
                         new MembershipMessage.Welcome(
                                 founder.founding(), NAME, proof, identity.credential(), facts))) {
             fuzz(

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import weave.core.peer.PeerName;
 import weave.gossip.handshake.Transcript;
 import weave.gossip.membership.Administration;
+import weave.gossip.membership.Applicant;
 import weave.gossip.membership.Credential;
 import weave.gossip.membership.HostIdentity;
 import weave.gossip.membership.JoinToken;
@@ -48,7 +50,10 @@ class MembershipVectorsTest {
                 new Administration.TokenTerms(
                         Duration.ofHours(1), false, false, List.of("10.0.0.1"));
         JoinToken token = admin.invite(terms, new Counter(9));
-        Credential credential = admin.admit(token.id(), key.publicKey(), MEMBER, "host2");
+        Credential credential =
+                admin.admit(
+                        token.id(),
+                        new Applicant(key.publicKey(), MEMBER, "host2", false, Optional.empty()));
         Membership member = membership(HostIdentity.of(key, first.founding(), credential));
         admin.revoke(founder.roster().holderOf(MEMBER).orElseThrow());
         Transcript hashes = Transcript.of(fill(3, 32), fill(4, 32), fill(5, 1184), fill(6, 1088));

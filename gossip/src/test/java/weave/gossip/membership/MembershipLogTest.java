@@ -108,7 +108,9 @@ class MembershipLogTest {
         MemberKey late = SigningKey.generate(random).publicKey();
 
         assertEquals(
-                Optional.of(Refusal.LOG_FULL), host.administration().check(token, late, name(2)));
+                Optional.of(Refusal.LOG_FULL),
+                host.administration()
+                        .check(token, new Applicant(late, name(2), "", true, Optional.empty())));
         assertThrows(
                 MembershipException.class, () -> host.administration().invite(REUSABLE, random));
         host.administration().withdraw(host.roster().tokens().getFirst());

@@ -7,6 +7,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import weave.core.peer.PeerName;
@@ -14,6 +15,7 @@ import weave.gossip.join.JoinHandshake;
 import weave.gossip.join.JoinOutcome;
 import weave.gossip.membership.Administration;
 import weave.gossip.membership.Credential;
+import weave.gossip.membership.Grant;
 import weave.gossip.membership.HostIdentity;
 import weave.gossip.membership.JoinToken;
 import weave.gossip.membership.LogRecord;
@@ -21,6 +23,7 @@ import weave.gossip.membership.Member;
 import weave.gossip.membership.MemberKey;
 import weave.gossip.membership.Membership;
 import weave.gossip.membership.MembershipException;
+import weave.gossip.membership.SignedDocument;
 import weave.gossip.membership.SigningKey;
 import weave.gossip.testkit.InMemoryNetwork;
 import weave.gossip.testkit.VirtualLoop;
@@ -34,6 +37,8 @@ final class TestMember {
     HostIdentity identity;
 
     List<LogRecord> saved = List.of();
+    List<SignedDocument> savedDocuments = List.of();
+    Optional<SignedDocument> departure = Optional.empty();
     boolean isDiskFull;
     Duration clockError = Duration.ZERO;
 
@@ -90,7 +95,11 @@ final class TestMember {
     void use(HostIdentity next) {
         identity = next;
         try {
-            peer.router.membership().use(new Membership(next, saved, this::save, this::now));
+            peer.router
+                    .membership()
+                    .use(
+                            new Membership(next, saved, this::save, this::now)
+                                    .withDocuments(savedDocuments, this::saveDocuments));
         } catch (MembershipException e) {
             throw new AssertionError(e);
         }
@@ -130,6 +139,15 @@ final class TestMember {
                         random);
     }
 
+    /** A reusable token that lasts a month. */
+    JoinToken invite(Grant grant) throws MembershipException {
+        List<String> addresses = List.of(peer.host.getHostAddress());
+        return admin().invite(
+                        new Administration.TokenTerms(
+                                Duration.ofDays(30), true, false, addresses, grant),
+                        random);
+    }
+
     /** Joins with a new key, and then connects to the issuer. */
     JoinOutcome join(JoinToken token) {
         JoinOutcome outcome = request(token, SigningKey.generate(random), peer.name, false);
@@ -151,7 +169,8 @@ final class TestMember {
     /** Runs the loop until a request has been answered. */
     JoinOutcome request(JoinToken token, SigningKey key, PeerName name, boolean isPreview) {
         JoinHandshake handshake =
-                new JoinHandshake(token, key, name, "host" + number, isPreview, new SecureRandom());
+                new JoinHandshake(token, key, name, "host" + number, isPreview, new SecureRandom())
+                        .after(departure);
         InetSocketAddress issuer =
                 new InetSocketAddress(token.addresses().getFirst(), MeshConfig.PORT_DEFAULT);
         network.transport(peer.host).connect(peer.host, issuer, new Caller(handshake));
@@ -165,10 +184,18 @@ final class TestMember {
     }
 
     private CompletableFuture<Void> save(List<LogRecord> records) {
+        return write(() -> saved = records);
+    }
+
+    private CompletableFuture<Void> saveDocuments(List<SignedDocument> documents) {
+        return write(() -> savedDocuments = documents);
+    }
+
+    private CompletableFuture<Void> write(Runnable change) {
         if (isDiskFull) {
             return CompletableFuture.failedFuture(new IOException("No space left on device"));
         }
-        saved = records;
+        change.run();
         return CompletableFuture.completedFuture(null);
     }
 

@@ -7,10 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import weave.gossip.membership.HostIdentity;
-import weave.gossip.membership.LogRecord;
-import weave.gossip.membership.LogStore;
 import weave.gossip.membership.Membership;
-import weave.gossip.membership.MembershipException;
 import weave.gossip.membership.MeshMembership;
 import weave.gossip.mesh.MeshRouter;
 import weave.tools.daemon.config.NodeConfig;
@@ -25,7 +22,7 @@ import weave.tools.support.http.Response;
 final class Enrolment {
     private final NodeConfig config;
     private final MeshRouter mesh;
-    private final LogStore store;
+    private final MemberStore store;
     private final Executor loop;
     private final Executor disk;
     private final InstantSource clock;
@@ -37,7 +34,7 @@ final class Enrolment {
     Enrolment(
             NodeConfig config,
             MeshRouter mesh,
-            LogStore store,
+            MemberStore store,
             Executor loop,
             Executor disk,
             InstantSource clock) {
@@ -123,15 +120,8 @@ final class Enrolment {
         if (failure != null) {
             throw failure instanceof RuntimeException e ? e : new IllegalStateException(failure);
         }
-        // A host that joins its network again keeps the revocations that it knows.
-        List<LogRecord> known =
-                mesh.membership().current().map(it -> it.roster().records()).orElse(List.of());
-        try {
-            Membership next = new Membership(identity, known, store, clock);
-            mesh.membership().use(next);
-            return next;
-        } catch (MembershipException e) {
-            throw new IllegalStateException("verified records were refused", e);
-        }
+        Membership next = store.replace(mesh.membership().current(), identity);
+        mesh.membership().use(next);
+        return next;
     }
 }

@@ -8,13 +8,23 @@ import weave.tools.support.TerminalText;
 /** Formats names, times and tables for people. */
 public final class Listing {
     private static final int NAMES_MAX = 5;
+    private static final int TASKS_MAX = 50;
 
     private Listing() {}
 
     /** The first few names, and the number of the others. */
     public static String some(List<String> names) {
-        String first = names.stream().sorted().limit(NAMES_MAX).collect(Collectors.joining(", "));
-        int more = names.size() - NAMES_MAX;
+        return first(names, NAMES_MAX);
+    }
+
+    /** The same for hosts that the operator must visit. */
+    public static String many(List<String> names) {
+        return first(names, TASKS_MAX);
+    }
+
+    private static String first(List<String> names, int count) {
+        String first = names.stream().sorted().limit(count).collect(Collectors.joining(", "));
+        int more = names.size() - count;
         return TerminalText.oneLine(more > 0 ? first + " and " + more + " more" : first);
     }
 

@@ -3,7 +3,6 @@ package weave.tools.membership;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -20,31 +19,23 @@ import weave.gossip.membership.LogRecord;
 import weave.gossip.membership.LogStore;
 import weave.gossip.membership.Membership;
 import weave.gossip.membership.MembershipException;
-import weave.tools.daemon.findings.Finding;
-import weave.tools.daemon.findings.Reasons;
-import weave.tools.support.AtomicFile;
 import weave.tools.support.FileTrouble;
-import weave.tools.support.task.Scheduler;
-import weave.tools.support.task.Task;
 
-/** Keeps the membership log in a file. A task writes it, and retries after a failure. */
-final class LogFile implements LogStore, AutoCloseable {
+/** Keeps the membership log in a file. */
+final class LogFile implements LogStore {
     private static final Logger LOG = System.getLogger("weaved");
     private static final byte[] HEADER = "weaved members 1\n".getBytes(StandardCharsets.US_ASCII);
 
     private final Path path;
-    private final Executor loop;
-    private final Task writer = new Task("membership log", this::write);
-
-    // Guarded by this.
-    private Optional<List<LogRecord>> unwritten = Optional.empty();
-    private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
-    private boolean isClosed;
+    private final RetriedFile file;
 
     LogFile(Path path, Executor loop) {
         this.path = path;
-        this.loop = loop;
-        writer.failsWith("cannot write " + path);
+        this.file = new RetriedFile("membership log", path, HEADER, loop);
+    }
+
+    RetriedFile file() {
+        return file;
     }
 
     /** Restores a membership from the intact start of the file. Peers supply the rest. */
@@ -103,71 +94,8 @@ final class LogFile implements LogStore, AutoCloseable {
                         .formatted(path, reason, kept));
     }
 
-    void start(Scheduler scheduler) {
-        scheduler.add(writer);
-    }
-
     @Override
-    public synchronized CompletableFuture<Void> save(List<LogRecord> records) {
-        if (isClosed) {
-            return CompletableFuture.failedFuture(new IOException("the daemon is stopping"));
-        }
-        CompletableFuture<Void> saved = new CompletableFuture<>();
-        unwritten = Optional.of(records);
-        waiting.add(saved);
-        writer.trigger();
-        return saved;
-    }
-
-    /** Present while the last write has failed. */
-    Optional<Finding> finding() {
-        return writer.trouble()
-                .map(why ->
-                        Finding.fail(
-                                Reasons.MEMBERSHIP_LOG_UNWRITABLE,
-                                path.toString(),
-                                why + "; no host can join here, and a restart would lose changes",
-                                "free space on the disk, or make it writable; weaved retries"));
-    }
-
-    private void write() throws IOException {
-        List<LogRecord> records;
-        List<CompletableFuture<Void>> served;
-        synchronized (this) {
-            if (unwritten.isEmpty()) {
-                return;
-            }
-            records = unwritten.get();
-            served = List.copyOf(waiting);
-            waiting.clear();
-        }
-        try {
-            byte[] body = LogRecord.encodeAll(records);
-            ByteBuffer file = ByteBuffer.allocate(HEADER.length + body.length);
-            AtomicFile.replacePrivately(path, file.put(HEADER).put(body).array());
-        } catch (IOException e) {
-            IOException named =
-                    new IOException("cannot write " + path + ": " + FileTrouble.reason(e), e);
-            served.forEach(one -> loop.execute(() -> one.completeExceptionally(named)));
-            throw new IOException(FileTrouble.reason(e), e);
-        }
-        synchronized (this) {
-            unwritten = unwritten.filter(latest -> !latest.equals(records));
-        }
-        served.forEach(one -> loop.execute(() -> one.complete(null)));
-    }
-
-    /** Writes what is pending. Nothing is written later, when a successor may own the file. */
-    @Override
-    public void close() {
-        synchronized (this) {
-            isClosed = true;
-        }
-        writer.close();
-        try {
-            write();
-        } catch (IOException e) {
-            LOG.log(Level.WARNING, "cannot write " + path + ": " + e.getMessage());
-        }
+    public CompletableFuture<Void> save(List<LogRecord> records) {
+        return file.save(() -> LogRecord.encodeAll(records));
     }
 }

@@ -29,6 +29,10 @@ public record MemberFiles(IdentitySettings identity, String databasePrefix) {
         return Path.of(databasePrefix + "members.db");
     }
 
+    Path documents() {
+        return Path.of(databasePrefix + "members.documents");
+    }
+
     Path lastSeen() {
         return Path.of(databasePrefix + "members.seen");
     }
@@ -38,6 +42,7 @@ public record MemberFiles(IdentitySettings identity, String databasePrefix) {
         return Stream.concat(
                         Stream.of(
                                 log(),
+                                documents(),
                                 lastSeen(),
                                 Path.of(identity.file() + ".pending"),
                                 Path.of(databasePrefix + IdentitySettings.FILE)),

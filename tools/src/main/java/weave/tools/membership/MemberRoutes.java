@@ -40,15 +40,6 @@ record MemberRoutes(
         void apply() throws MembershipException;
     }
 
-    static Membership require(MeshRouter mesh) {
-        return mesh.membership()
-                .current()
-                .orElseThrow(() ->
-                        EnrolmentChecks.conflict(
-                                "this host is not a member of a network; found one with `weave"
-                                        + " invite`, or join one with `weave join`"));
-    }
-
     static void change(Change change) {
         try {
             change.apply();
@@ -84,13 +75,14 @@ record MemberRoutes(
 
     CompletionStage<Response> list(Request request) {
         request.expect("all", "json");
-        MemberList list = MemberList.of(require(mesh), mesh, seen, request.flag("all"));
+        MemberList list =
+                MemberList.of(EnrolmentChecks.membership(mesh), mesh, seen, request.flag("all"));
         return render(request, list, () -> list.text(clock.instant()));
     }
 
     CompletionStage<Response> records(Request request) {
         request.expect("json");
-        List<RecordRow> rows = RecordRow.of(require(mesh));
+        List<RecordRow> rows = RecordRow.of(EnrolmentChecks.membership(mesh));
         return render(request, rows, () -> RecordRow.table(rows));
     }
 
@@ -104,7 +96,7 @@ record MemberRoutes(
 
     CompletionStage<Response> promote(Request request) {
         request.expect("host");
-        Membership own = require(mesh);
+        Membership own = EnrolmentChecks.membership(mesh);
         Member member = named(own, request);
         change(() -> own.administration().promote(member));
         return Outcome.onceSaved(own, member.label() + " is an administrator now", isolation(own));
@@ -112,7 +104,7 @@ record MemberRoutes(
 
     CompletionStage<Response> demote(Request request) {
         request.expect("host");
-        Membership own = require(mesh);
+        Membership own = EnrolmentChecks.membership(mesh);
         Member member = named(own, request);
         change(() -> own.administration().demote(member));
         return Outcome.onceSaved(
@@ -121,7 +113,7 @@ record MemberRoutes(
 
     CompletionStage<Response> revoke(Request request) {
         request.expect("host", "last-record");
-        Membership own = require(mesh);
+        Membership own = EnrolmentChecks.membership(mesh);
         Roster before = own.roster();
         Member member = named(own, request);
         String text = "Revoked " + member.label() + ", key " + member.key().abbreviated();

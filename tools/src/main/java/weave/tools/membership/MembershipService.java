@@ -35,7 +35,7 @@ public final class MembershipService implements Service {
     private final Executor loop;
     private final Executor disk;
     private final DialAddresses addresses;
-    private final LogFile log;
+    private final MemberStore store;
     private final Enrolment enrolment;
     private final LastSeen seen;
     private final IdentityWatch watch;
@@ -62,12 +62,12 @@ public final class MembershipService implements Service {
         this.addresses = addresses;
         MemberFiles files = MemberFiles.of(config);
         disk = scheduler.serial();
-        log = new LogFile(files.log(), loop);
-        enrolment = new Enrolment(config, mesh, log, loop, disk, clock);
+        store = new MemberStore(files, loop, clock);
+        enrolment = new Enrolment(config, mesh, store, loop, disk, clock);
         seen = new LastSeen(files.lastSeen(), mesh, loop, clock);
         watch = new IdentityWatch(new IdentityFile(config.identity().file()), scheduler);
         mesh.membership().onChange(this::changed);
-        identity.ifPresent(own -> mesh.membership().use(log.load(own, clock)));
+        identity.ifPresent(own -> mesh.membership().use(store.load(own)));
     }
 
     private void changed() {
@@ -100,7 +100,7 @@ public final class MembershipService implements Service {
 
     @Override
     public void begin(Scheduler scheduler) {
-        log.start(scheduler);
+        store.start(scheduler);
         seen.start(scheduler);
     }
 
@@ -140,7 +140,7 @@ public final class MembershipService implements Service {
         if (followed.isPresent()) {
             findings.addAll(MembershipFindings.of(followed.get(), mesh.membership()));
             watch.finding().filter(_ -> !enrolment.isChanging()).ifPresent(findings::add);
-            log.finding().ifPresent(findings::add);
+            store.finding().ifPresent(findings::add);
         }
         return findings;
     }
@@ -148,7 +148,7 @@ public final class MembershipService implements Service {
     @Override
     public void close() {
         watch.close();
-        log.close();
+        store.close();
         seen.close();
     }
 }

@@ -41,6 +41,8 @@ final class RosterChanges {
             case REVOKED ->
                     "was revoked by "
                             + MemberNames.nickNameOf(roster, member.revokedBy().orElseThrow());
+            case LEFT -> "has left";
+            case EXPIRED -> "was absent for too long, and is no member any more";
             case VOID -> "has lost its certificate, whose issuer was revoked or demoted";
             case DISPLACED -> "is displaced by another key with its peer name";
         };

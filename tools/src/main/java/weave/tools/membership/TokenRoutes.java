@@ -115,7 +115,7 @@ record TokenRoutes(
 
     CompletionStage<Response> list(Request request) {
         request.expect();
-        Roster roster = MemberRoutes.require(mesh).roster();
+        Roster roster = EnrolmentChecks.membership(mesh).roster();
         Instant now = clock.instant();
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("ID", "ISSUER", "USE", "ROLE", "JOINED", "EXPIRES IN"));
@@ -141,7 +141,7 @@ record TokenRoutes(
     CompletionStage<Response> withdraw(Request request) {
         request.expect("id");
         String id = request.one("id", "a token's ID").toLowerCase(Locale.ROOT);
-        Membership own = MemberRoutes.require(mesh);
+        Membership own = EnrolmentChecks.membership(mesh);
         List<IssuedToken> found =
                 own.roster().tokens().stream()
                         .filter(it -> id.length() >= ID_LENGTH_MIN && it.label().startsWith(id))

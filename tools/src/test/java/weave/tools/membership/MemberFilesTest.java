@@ -90,7 +90,8 @@ class MemberFilesTest {
         network.admit("two");
         network.admit("three");
         List<LogRecord> records = network.roster().records();
-        try (LogFile log = log()) {
+        LogFile log = log();
+        try (RetriedFile _ = log.file()) {
             var _ = log.save(records);
         }
         byte[] bytes = Files.readAllBytes(files(false).log());
@@ -105,15 +106,16 @@ class MemberFilesTest {
     void shouldFailTheSaveAndWriteLaterWhenTheLogIsUnwritable() throws Exception {
         network.admit("two");
         Path obstacle = Files.createDirectories(folder.resolve("members.db.new/x"));
+        LogFile log = log();
         try (Scheduler scheduler = new Scheduler();
-                LogFile log = log()) {
-            log.start(scheduler);
+                RetriedFile file = log.file()) {
+            file.start(scheduler);
             assertThrows(ExecutionException.class, log.save(network.roster().records())::get);
             Files.delete(obstacle);
             Await.until(
                     () -> "the log is written",
                     Duration.ofMinutes(1),
-                    () -> Files.exists(files(false).log()) && log.finding().isEmpty());
+                    () -> Files.exists(files(false).log()) && file.finding().isEmpty());
         }
         assertEquals(network.roster().records(), loaded(Files.readAllBytes(files(false).log())));
     }

@@ -36,14 +36,17 @@ public final class Remedies {
                     case TOKEN_USED -> NEW_TOKEN + "; one for several hosts needs --reusable";
                     case TOKEN_UNKNOWN ->
                             "its issuer has another address, or has lost its state; " + NEW_TOKEN;
-                    case NAME_TAKEN ->
+                    case NAME_TAKEN, NAME_HAS_GROUPS ->
                             ("if this host has lost its key, run `weave revoke %s` on an"
                                             + " administrator and join again; if it is a clone, %s")
                                     .formatted(name, OF_CLONE);
-                    case KEY_REVOKED, CERTIFICATE_INVALID ->
+                    case KEY_REVOKED, CERTIFICATE_INVALID, HOST_LEFT, HOST_EXPIRED ->
                             "run the command again, which makes a new key";
-                    case LOG_FULL -> "found a new network";
+                    case LOG_FULL -> "see `weave invite --help` on --new-network";
                     case NOT_STORED -> "free space there, and repeat this command";
+                    case HOST_OUTDATED -> "upgrade weaved here";
+                    case OTHER_GRANT ->
+                            "to change that, revoke it on an administrator, and join again";
                     case OTHER -> "see the issuer's log, and upgrade weaved here";
                 };
         return new JoinException("refused by " + address + ": " + reason.text() + "; " + remedy);
