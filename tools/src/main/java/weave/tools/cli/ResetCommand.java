@@ -2,6 +2,7 @@ package weave.tools.cli;
 
 import static weave.tools.cli.command.CommandException.requireSuccess;
 
+import java.io.Console;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import weave.kernel.link.Links;
 import weave.tools.cli.client.ControlDeniedException;
+import weave.tools.cli.client.DepartureClient;
 import weave.tools.cli.command.CommandException;
 import weave.tools.cli.command.Daemon;
 import weave.tools.cli.command.ExitStatus;
@@ -21,6 +23,8 @@ import weave.tools.daemon.config.IdentityFlag;
 import weave.tools.daemon.config.IdentitySettings;
 import weave.tools.host.Distribution;
 import weave.tools.host.WeaveBridge;
+import weave.tools.membership.Departure;
+import weave.tools.membership.MemberFiles;
 import weave.tools.support.FileTrouble;
 import weave.tools.support.http.BareHttp;
 import weave.tools.support.http.Response;
@@ -33,7 +37,10 @@ import weave.tools.support.http.Response;
             "",
             "Transfers the host's IP address ranges to another peer, stops the daemon, detaches all"
                 + " containers, and removes the bridge, the iptables rules and the state, including"
-                + " the host's key."
+                + " the host's key. A member tells the others that it leaves.",
+            "",
+            "On the network's only administrator, it asks first if it runs on a terminal, and warns"
+                    + " otherwise."
         },
         footer = {"", "Examples:", "  weave reset", "  weave reset --force --interface=weave1"})
 final class ResetCommand extends Subcommand {
@@ -59,16 +66,23 @@ final class ResetCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException {
+        DepartureClient departure = new DepartureClient(weave.address());
         try {
+            departure.warning().ifPresent(this::confirm);
             BareHttp.Reply left = weave.client().leave();
             // Without address allocation there is nothing to hand over.
             if (!left.isSuccess() && left.status() != Response.NOT_FOUND && !force) {
                 return weave.print(left);
             }
+            departure.announce().ifPresent(weave::complain);
         } catch (ControlDeniedException denied) {
             throw denied;
         } catch (IOException absent) {
             if (force) {
+                // Without a terminal, the daemon that cleans up gives the warning.
+                if (terminal().isPresent()) {
+                    storedWarning().ifPresent(this::confirm);
+                }
                 return cleanUp();
             }
             if (absent instanceof SocketException && isFresh()) {
@@ -97,6 +111,27 @@ final class ResetCommand extends Subcommand {
             Files.deleteIfExists(left);
         }
         return ExitStatus.FAILED;
+    }
+
+    private void confirm(String warning) {
+        weave.complain("warning: " + warning);
+        terminal()
+                .ifPresent(console -> {
+                    String answer = console.readLine("Reset this host anyway? [y/N] ");
+                    if (answer == null || !answer.strip().matches("(?i)y|yes")) {
+                        throw new CommandException("nothing was changed");
+                    }
+                });
+    }
+
+    private static Optional<Console> terminal() {
+        return Optional.ofNullable(System.console()).filter(Console::isTerminal);
+    }
+
+    private Optional<String> storedWarning() {
+        Path file = Path.of(identityFile().orElse(databasePrefix() + IdentitySettings.FILE));
+        var settings = new IdentitySettings(file, false, false, Optional.empty());
+        return new MemberFiles(settings, databasePrefix()).stored().flatMap(Departure::warning);
     }
 
     /** Removes {@code --identity-file}, with which the daemon would not start again. */

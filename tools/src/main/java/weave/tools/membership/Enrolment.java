@@ -56,9 +56,42 @@ final class Enrolment {
         }
         EnrolmentChecks.requireNoCluster(config);
         requireFreeToFound();
-        return adopt(
-                HostIdentity.found(
-                        mesh.name(), config.nickname(), clock.instant(), new SecureRandom()));
+        return found();
+    }
+
+    /** Whether this host is in a network that it does not administer alone. */
+    boolean needsReplacing() {
+        return mesh.membership()
+                .current()
+                .filter(own ->
+                        !own.administration().isAdministrator()
+                                || own.roster().members().size() > 1
+                                || own.logBytes() > MembershipFindings.LOG_WARNING_BYTES
+                                || InterimIdentity.isInUse(own))
+                .isPresent();
+    }
+
+    /** Leaves a network that can admit no more hosts, and founds another. */
+    CompletableFuture<Membership> refound() {
+        requireIdle();
+        Membership own = EnrolmentChecks.membership(mesh);
+        List<String> usable =
+                MemberNames.nickNamesOf(
+                        own,
+                        own.roster().administrators().stream()
+                                .filter(it ->
+                                        MemberNames.isSelf(own, it)
+                                                || mesh.routes().nextHop(it.name()).isPresent()));
+        if (!usable.isEmpty()
+                && own.logBytes() <= MembershipFindings.LOG_WARNING_BYTES
+                && !InterimIdentity.isInUse(own)) {
+            throw EnrolmentChecks.conflict(
+                    "this network still has an administrator; run `weave invite` without"
+                            + " --new-network on "
+                            + Listing.some(usable));
+        }
+        EnrolmentChecks.requireNoneCutOff(mesh, config, _ -> false);
+        return found();
     }
 
     /** Replaces any earlier identity. */
@@ -69,16 +102,26 @@ final class Enrolment {
                     "the certificate is for peer %s, but this host is %s"
                             .formatted(identity.certificate().name(), mesh.name()));
         }
-        if (!change.isDone()) {
-            throw EnrolmentChecks.conflict(
-                    "another `weave invite` or `weave join` is in progress; try again");
-        }
+        requireIdle();
         return adopt(identity);
     }
 
     /** Whether the file may be ahead of the mesh. */
     boolean isChanging() {
         return !change.isDone();
+    }
+
+    private void requireIdle() {
+        if (!change.isDone()) {
+            throw EnrolmentChecks.conflict(
+                    "another `weave invite` or `weave join` is in progress; try again");
+        }
+    }
+
+    private CompletableFuture<Membership> found() {
+        return adopt(
+                HostIdentity.found(
+                        mesh.name(), config.nickname(), clock.instant(), new SecureRandom()));
     }
 
     private void requireFreeToFound() {
@@ -108,6 +151,7 @@ final class Enrolment {
         try {
             file.write(identity);
             config.identity().markInUse();
+            MemberFiles.of(config).departure().deleteIfOf(identity.network());
         } catch (IOException e) {
             throw new RefusalException(
                     Response.SERVICE_UNAVAILABLE,

@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -21,7 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import weave.core.peer.PeerName;
 import weave.gossip.membership.Member;
+import weave.gossip.membership.NickNames;
 import weave.gossip.mesh.MeshRouter;
+import weave.gossip.topology.Peer;
 import weave.gossip.topology.PeerRecord;
 import weave.tools.support.AtomicFile;
 import weave.tools.support.task.Failures;
@@ -29,15 +33,20 @@ import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
 
 /**
- * When each member was last reachable from this host. The file is written when a member joins or
- * leaves and when the daemon stops, so after a crash its times may be too early.
+ * When each member was last reachable from this host, and under which nickname. The file is written
+ * when a member joins or leaves and when the daemon stops, so after a crash its times may be too
+ * early.
  */
 final class LastSeen implements AutoCloseable {
     private static final Logger LOG = System.getLogger("weaved");
     private static final Duration WRITE_PAUSE = Duration.ofSeconds(30);
     private static final long LOOP_TIMEOUT_SECONDS = 5;
 
+    /** The first word of a nickname's line. These lines come last: earlier versions stop there. */
+    private static final String NICKNAME = "nickname";
+
     private final Path file;
+    private final String ownNickName;
     private final MeshRouter mesh;
     private final Executor loop;
     private final InstantSource clock;
@@ -46,13 +55,16 @@ final class LastSeen implements AutoCloseable {
     /** Used on the control loop. */
     private final Map<PeerName, Instant> times = new HashMap<>();
 
+    private final Map<PeerName, String> nickNames = new HashMap<>();
+
     private volatile boolean isMember;
 
     /**
      * @param mesh has not started yet
      */
-    LastSeen(Path file, MeshRouter mesh, Executor loop, InstantSource clock) {
+    LastSeen(Path file, String ownNickName, MeshRouter mesh, Executor loop, InstantSource clock) {
         this.file = file;
+        this.ownNickName = ownNickName;
         this.mesh = mesh;
         this.loop = loop;
         this.clock = clock;
@@ -63,8 +75,12 @@ final class LastSeen implements AutoCloseable {
     private void read() {
         try {
             for (String line : Files.readAllLines(file)) {
-                String[] fields = line.split(" ", 2);
-                times.put(PeerName.parse(fields[0]), Instant.parse(fields[fields.length - 1]));
+                String[] fields = line.split(" ", 3);
+                if (fields.length == 3 && fields[0].equals(NICKNAME)) {
+                    nickNames.put(PeerName.parse(fields[1]), fields[2]);
+                } else {
+                    times.put(PeerName.parse(fields[0]), Instant.parse(fields[fields.length - 1]));
+                }
             }
         } catch (IOException | IllegalArgumentException | DateTimeException _) {
             // The remaining times are unknown.
@@ -93,6 +109,17 @@ final class LastSeen implements AutoCloseable {
                 : Optional.ofNullable(times.get(name));
     }
 
+    /** On the control loop. */
+    Optional<String> nickNameOf(PeerName name) {
+        return name.equals(mesh.name())
+                ? Optional.of(ownNickName)
+                : mesh.peers()
+                        .find(name)
+                        .map(Peer::nickName)
+                        .filter(it -> !it.isEmpty())
+                        .or(() -> Optional.ofNullable(nickNames.get(name)));
+    }
+
     private void left(List<PeerRecord> peers) {
         mesh.membership()
                 .current()
@@ -100,21 +127,34 @@ final class LastSeen implements AutoCloseable {
                     for (PeerRecord peer : peers) {
                         if (own.roster().holderOf(peer.name()).isPresent()
                                 || own.roster().revokedNames().contains(peer.name())) {
-                            times.put(peer.name(), clock.instant());
+                            note(peer.name(), peer.nickName());
                             writer.trigger();
                         }
                     }
                 });
     }
 
+    private void note(PeerName name, String nickName) {
+        times.put(name, clock.instant());
+        if (!nickName.isEmpty()) {
+            nickNames.put(name, NickNames.clean(nickName));
+        }
+    }
+
     private String text() {
+        Set<PeerName> listed = new HashSet<>();
         for (Member member : mesh.membership().current().orElseThrow().roster().members()) {
+            listed.add(member.name());
             if (member.isLive() && isReachable(member.name())) {
-                times.put(member.name(), clock.instant());
+                note(member.name(), nickNameOf(member.name()).orElse(""));
             }
         }
+        // Ephemeral hosts leave no trace.
+        times.keySet().retainAll(listed);
+        nickNames.keySet().retainAll(listed);
         StringBuilder text = new StringBuilder();
         times.forEach((name, time) -> text.append(name).append(' ').append(time).append('\n'));
+        nickNames.forEach((name, it) -> text.append("%s %s %s\n".formatted(NICKNAME, name, it)));
         return text.toString();
     }
 
@@ -123,7 +163,7 @@ final class LastSeen implements AutoCloseable {
         String text =
                 CompletableFuture.supplyAsync(this::text, loop)
                         .get(LOOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        AtomicFile.replacePrivately(file, text.getBytes(StandardCharsets.US_ASCII));
+        AtomicFile.replacePrivately(file, text.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override

@@ -1,8 +1,10 @@
 package weave.tools.membership;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import weave.tools.support.TerminalText;
 
 /** Formats names, times and tables for people. */
@@ -28,6 +30,13 @@ public final class Listing {
         return TerminalText.oneLine(more > 0 ? first + " and " + more + " more" : first);
     }
 
+    /** Such as " in groups db, web"; nothing without groups. */
+    static String inGroups(List<String> groups) {
+        return groups.isEmpty()
+                ? ""
+                : (groups.size() == 1 ? " in group " : " in groups ") + String.join(", ", groups);
+    }
+
     /** A duration, rounded to one unit. */
     static String rough(Duration time) {
         long seconds = Math.max(0, time.toSeconds());
@@ -39,6 +48,15 @@ public final class Listing {
         }
         long hours = (seconds + 1800) / 3600;
         return hours < 48 ? hours + " h" : (hours + 12) / 24 + " days";
+    }
+
+    /** Leaves out the columns that have only a heading. */
+    static List<List<String>> withoutEmptyColumns(List<List<String>> rows) {
+        int[] used =
+                IntStream.range(0, rows.getFirst().size())
+                        .filter(i -> rows.stream().skip(1).anyMatch(row -> !row.get(i).isEmpty()))
+                        .toArray();
+        return rows.stream().map(row -> Arrays.stream(used).mapToObj(row::get).toList()).toList();
     }
 
     /** Aligns rows of equal length. */

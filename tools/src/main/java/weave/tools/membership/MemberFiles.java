@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.gossip.membership.HostIdentity;
+import weave.gossip.membership.Membership;
 import weave.tools.daemon.StartRefusal;
 import weave.tools.daemon.config.IdentitySettings;
 import weave.tools.daemon.config.NodeConfig;
@@ -31,6 +33,25 @@ public record MemberFiles(IdentitySettings identity, String databasePrefix) {
 
     Path documents() {
         return Path.of(databasePrefix + "members.documents");
+    }
+
+    DepartureFile departure() {
+        return new DepartureFile(Path.of(databasePrefix + "departure"));
+    }
+
+    /** The membership as the files have it; empty without a usable key. Nothing is written. */
+    public Optional<Membership> stored() {
+        try {
+            return readIdentity()
+                    .map(new MemberStore(this, Runnable::run, InstantSource.system())::load);
+        } catch (HostException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** Before a reset deletes the key, saves this host's departure for its next join. */
+    public void saveDeparture(Membership own) throws IOException {
+        departure().write(own.signDeparture());
     }
 
     Path lastSeen() {

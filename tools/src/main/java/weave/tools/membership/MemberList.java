@@ -11,12 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.core.peer.PeerName;
 import weave.gossip.membership.Member;
 import weave.gossip.membership.Membership;
 import weave.gossip.membership.MeshMembership.Neighbour;
+import weave.gossip.membership.Openness;
 import weave.gossip.membership.Roster;
-import weave.gossip.mesh.KeyringStatus;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.topology.Peer;
 
@@ -38,6 +39,8 @@ record MemberList(
      * @param invitedBy a nickname; empty for the founder
      * @param revokedBy a nickname, or empty
      * @param joined by the issuer's clock
+     * @param isEphemeral whether its membership ends after an absence
+     * @param openBy how it admits hosts without a certificate: {@code transition}, {@code password}
      * @param lastSeen by this host; {@code null} if that is unknown
      */
     @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
@@ -51,7 +54,10 @@ record MemberList(
             Instant joined,
             boolean self,
             boolean reachable,
-            Instant lastSeen) {}
+            Instant lastSeen,
+            List<String> groups,
+            boolean isEphemeral,
+            List<String> openBy) {}
 
     /**
      * @param admission what lets it into the mesh
@@ -65,24 +71,30 @@ record MemberList(
         List<Row> rows =
                 roster.members().stream()
                         .filter(it -> withFormer || it.isLive() || MemberNames.isSelf(own, it))
-                        .map(it -> row(own, it, seen))
+                        .map(it -> row(own, mesh, own.renamed(it), seen))
                         .toList();
         List<OtherPeer> others = otherPeers(roster, mesh, seen);
         List<String> notes = new ArrayList<>();
-        KeyringStatus keyring = mesh.keyringStatus();
+        OpenHosts open = OpenHosts.of(own, mesh);
+        notes.addAll(open.notes());
         long live = roster.members().stream().filter(Member::isLive).count();
         if (MemberNames.self(own).isEmpty()) {
             notes.add("This host has not received the network's records yet.");
         } else if (others.isEmpty() && live > 1) {
             String all = "Every peer in the mesh is a member. Unless one is offline, remove ";
-            if (!keyring.labels().isEmpty()) {
+            if (!open.byPassword().isEmpty()) {
                 notes.add(all + "the password.");
             }
-            if (keyring.acceptsUnencrypted()) {
+            if (!open.byTransition().isEmpty()) {
                 notes.add(all + "--encryption-transition.");
             }
         }
-        if (live > 1 && roster.administrators().size() == 1) {
+        List<Member> administrators = roster.administrators();
+        if (live > 1 && administrators.stream().noneMatch(it -> seen.isReachable(it.name()))) {
+            notes.add(
+                    "No administrator is reachable. If all are lost, see --new-network in: weave"
+                            + " invite --help");
+        } else if (live > 1 && administrators.size() == 1) {
             notes.add("There is only one administrator. Add one with: weave members promote HOST");
         }
         if (rows.size() < roster.members().size()) {
@@ -91,8 +103,8 @@ record MemberList(
         return new MemberList(own.identity().network().toString(), rows, others, notes);
     }
 
-    private static Row row(Membership own, Member member, LastSeen seen) {
-        Roster roster = own.roster();
+    private static Row row(Membership own, MeshRouter mesh, Member member, LastSeen seen) {
+        Openness open = member.isLive() ? OpenHosts.opennessOf(own, mesh, member) : Openness.CLOSED;
         // A former member's name may be in use with another key.
         Optional<Instant> lastSeen =
                 seen.of(member.name())
@@ -104,12 +116,22 @@ record MemberList(
                 MemberNames.roleOf(member),
                 member.invitedBy().equals(member.key())
                         ? ""
-                        : MemberNames.nickNameOf(roster, member.invitedBy()),
-                member.revokedBy().map(key -> MemberNames.nickNameOf(roster, key)).orElse(""),
+                        : MemberNames.nickNameOf(own, member.invitedBy()),
+                member.revokedBy()
+                        .filter(_ -> member.status() == Member.Status.REVOKED)
+                        .map(key -> MemberNames.nickNameOf(own, key))
+                        .orElse(""),
                 member.certificate().time(),
                 MemberNames.isSelf(own, member),
                 member.isLive() && seen.isReachable(member.name()),
-                lastSeen.map(time -> time.truncatedTo(ChronoUnit.SECONDS)).orElse(null));
+                lastSeen.map(time -> time.truncatedTo(ChronoUnit.SECONDS)).orElse(null),
+                member.groups(),
+                member.isEphemeral(),
+                Stream.of(
+                                open.byTransition() ? "transition" : "",
+                                open.byPassword() ? "password" : "")
+                        .filter(it -> !it.isEmpty())
+                        .toList());
     }
 
     private static List<OtherPeer> otherPeers(Roster roster, MeshRouter mesh, LastSeen seen) {
@@ -144,19 +166,22 @@ record MemberList(
 
     String text(Instant now) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("HOST", "PEER NAME", "KEY", "ROLE", "INVITED BY", "LAST SEEN"));
+        rows.add(List.of("HOST", "PEER NAME", "KEY", "ROLE", "INVITED BY", "LAST SEEN", "GROUPS"));
         for (Row row : members) {
             rows.add(
                     List.of(
                             row.nickName,
                             row.name,
                             row.key.substring(0, ABBREVIATION),
-                            row.revokedBy.isEmpty() ? row.role : "revoked by " + row.revokedBy,
+                            role(row),
                             row.invitedBy.isEmpty() ? "-" : row.invitedBy,
-                            lastSeen(row, now)));
+                            lastSeen(row, now),
+                            String.join(",", row.groups)));
         }
         StringBuilder text = new StringBuilder("Network ");
-        text.append(network, 0, ABBREVIATION).append("\n\n").append(Listing.table(rows));
+        text.append(network, 0, ABBREVIATION)
+                .append("\n\n")
+                .append(Listing.table(Listing.withoutEmptyColumns(rows)));
         if (!otherPeers.isEmpty()) {
             List<List<String>> others = new ArrayList<>();
             others.add(List.of("OTHER PEER", "PEER NAME", "ADMITTED"));
@@ -167,6 +192,13 @@ record MemberList(
             text.append('\n').append(String.join("\n", notes)).append('\n');
         }
         return text.toString();
+    }
+
+    private static String role(Row row) {
+        if (!row.revokedBy.isEmpty()) {
+            return "revoked by " + row.revokedBy;
+        }
+        return row.isEphemeral && row.role.equals("member") ? "ephemeral" : row.role;
     }
 
     private static String lastSeen(Row row, Instant now) {

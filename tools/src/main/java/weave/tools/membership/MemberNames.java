@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.gossip.membership.JoinToken;
 import weave.gossip.membership.Member;
 import weave.gossip.membership.MemberKey;
 import weave.gossip.membership.Membership;
-import weave.gossip.membership.Roster;
 import weave.gossip.text.PlainText;
 import weave.tools.support.TerminalText;
 import weave.tools.support.http.RefusalException;
@@ -22,14 +22,20 @@ final class MemberNames {
     private MemberNames() {}
 
     /**
-     * Finds the member with a nickname, peer name or key prefix. Keys that are not revoked take
-     * precedence, and of revoked ones the latest.
+     * Finds the member with a current nickname, peer name or key prefix. Keys that are still in use
+     * take precedence, and of the others the latest.
      *
-     * @throws RefusalException unless there is exactly one
+     * @return it under its current nickname
+     * @throws RefusalException unless there is exactly one, and no other was certified by that name
      */
-    static Member find(Roster roster, String text) {
-        List<Member> all = roster.members().stream().filter(it -> matches(it, text)).toList();
-        List<Member> current = all.stream().filter(it -> !roster.isRevoked(it.key())).toList();
+    static Member find(Membership own, String text) {
+        List<Member> all =
+                own.roster().members().stream()
+                        .filter(it ->
+                                matches(own.renamed(it), text)
+                                        || it.nickName().equalsIgnoreCase(text))
+                        .toList();
+        List<Member> current = all.stream().filter(it -> !hasEnded(it)).toList();
         List<Member> found =
                 current.isEmpty() ? all.reversed().stream().limit(1).toList() : current;
         if (found.isEmpty()) {
@@ -37,16 +43,34 @@ final class MemberNames {
             throw new RefusalException(
                     Response.NOT_FOUND, "no member is named '" + shown + "'; see `weave members`");
         }
-        if (found.size() > 1) {
+        Member first = own.renamed(found.getFirst());
+        // Repeating a revocation must not hit the host that once had the name.
+        if (found.size() > 1 || !matches(first, text)) {
             throw EnrolmentChecks.conflict(
-                    "'%s' is ambiguous; give one of these keys: %s"
+                    (found.size() > 1
+                                    ? "'%s' is ambiguous; give one of these keys: %s"
+                                    : "no member is named '%s' any more; give its key or its new"
+                                            + " name: %s")
                             .formatted(
                                     text,
                                     found.stream()
-                                            .map(it -> it.key().abbreviated() + " " + it.label())
+                                            .map(it -> describe(own, it))
                                             .collect(Collectors.joining(", "))));
         }
-        return found.getFirst();
+        return first;
+    }
+
+    private static boolean hasEnded(Member member) {
+        return switch (member.status()) {
+            case REVOKED, LEFT, EXPIRED -> true;
+            case ADMINISTRATOR, MEMBER, VOID, DISPLACED -> false;
+        };
+    }
+
+    private static String describe(Membership own, Member certified) {
+        Member now = own.renamed(certified);
+        String before = now.equals(certified) ? "" : " (joined as " + certified.nickName() + ")";
+        return now.key().abbreviated() + " " + now.label() + before;
     }
 
     private static boolean matches(Member member, String text) {
@@ -57,12 +81,17 @@ final class MemberNames {
                         && member.key().toString().startsWith(text.toLowerCase(Locale.ROOT)));
     }
 
-    /** The key's abbreviation stands in for an unknown or empty nickname. */
-    static String nickNameOf(Roster roster, MemberKey key) {
-        return roster.member(key)
-                .map(Member::nickName)
+    /** The current nickname. The key's abbreviation stands in for an unknown or empty one. */
+    static String nickNameOf(Membership own, MemberKey key) {
+        return own.roster()
+                .member(key)
+                .map(it -> own.renamed(it).nickName())
                 .filter(name -> !name.isEmpty())
                 .orElseGet(key::abbreviated);
+    }
+
+    static List<String> nickNamesOf(Membership own, Stream<Member> members) {
+        return members.map(it -> nickNameOf(own, it.key())).toList();
     }
 
     /** Empty until a new member has received the log. */

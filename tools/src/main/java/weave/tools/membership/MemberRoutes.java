@@ -18,7 +18,6 @@ import weave.gossip.membership.Member;
 import weave.gossip.membership.Membership;
 import weave.gossip.membership.MembershipException;
 import weave.gossip.membership.Roster;
-import weave.gossip.mesh.KeyringStatus;
 import weave.gossip.mesh.MeshRouter;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.report.ReportJson;
@@ -58,6 +57,9 @@ record MemberRoutes(
         fields.put("Network", own.map(it -> it.identity().network().toString()).orElse(""));
         fields.put("Role", own.map(MemberNames::ownRole).orElse(""));
         fields.put("IdentityFile", config.identity().file().toString());
+        fields.put(
+                "DepartureFile",
+                MemberFiles.of(config).departure().path().toAbsolutePath().toString());
         fields.put("HasFlag", config.identity().isRequired());
         fields.put("FlagsFile", config.identity().flagsFile().map(Object::toString).orElse(""));
         return CompletableFuture.completedStage(Response.json(ReportJson.renderValue(fields)));
@@ -106,9 +108,11 @@ record MemberRoutes(
         request.expect("host");
         Membership own = EnrolmentChecks.membership(mesh);
         Member member = named(own, request);
+        Roster before = own.roster();
         change(() -> own.administration().demote(member));
-        return Outcome.onceSaved(
-                own, member.label() + " is no longer an administrator", isolation(own));
+        List<String> notes = new ArrayList<>(endedTokens(before, member));
+        notes.addAll(isolation(own));
+        return Outcome.onceSaved(own, member.label() + " is no longer an administrator", notes);
     }
 
     CompletionStage<Response> revoke(Request request) {
@@ -116,18 +120,25 @@ record MemberRoutes(
         Membership own = EnrolmentChecks.membership(mesh);
         Roster before = own.roster();
         Member member = named(own, request);
+        boolean hadPolicy = own.policy().isPresent();
         String text = "Revoked " + member.label() + ", key " + member.key().abbreviated();
         if (!request.all("last-record").isEmpty()) {
             LogRecord last = record(before, request.one("last-record", "a record's ID"));
             change(() -> own.administration().revokeAfter(member, last));
-        } else if (before.isRevoked(member.key())) {
+        } else if (member.status() == Member.Status.REVOKED) {
             // A repeated command succeeds, and tries again to store the record.
             text = member.label() + " is revoked already";
         } else {
             change(() -> own.administration().revoke(member));
         }
-        List<String> notes = new ArrayList<>(consequences(before, own.roster(), member));
-        notes.addAll(waysBack(own.roster()));
+        List<String> notes = new ArrayList<>(consequences(before, own, member));
+        notes.addAll(endedTokens(before, member));
+        if (hadPolicy && own.policy().isEmpty()) {
+            notes.add(
+                    "warning: the network's policy is void, but hosts keep enforcing it; replace it"
+                            + " with `weave policy apply`");
+        }
+        notes.addAll(waysBack(own));
         notes.addAll(isolation(own));
         if (own.roster().holderOf(member.name()).isEmpty()) {
             notes.add(
@@ -143,7 +154,7 @@ record MemberRoutes(
                     "this host has not received the network's records yet; see `weave status"
                             + " connections`");
         }
-        return MemberNames.find(own.roster(), request.one("host", "a member's name or key"));
+        return MemberNames.find(own, request.one("host", "a member's name or key"));
     }
 
     private static LogRecord record(Roster roster, String id) {
@@ -160,11 +171,15 @@ record MemberRoutes(
     }
 
     /** What the revocation of an administrator means for other hosts. */
-    private static List<String> consequences(Roster before, Roster after, Member revoked) {
+    private static List<String> consequences(Roster before, Membership own, Member revoked) {
         List<String> lost = new ArrayList<>();
         List<String> restored = new ArrayList<>();
         List<String> kept = new ArrayList<>();
-        for (Member now : after.members()) {
+        // A void list of ephemeral hosts leaves no entries behind.
+        before.members().stream()
+                .filter(it -> it.isLive() && own.roster().member(it.key()).isEmpty())
+                .forEach(it -> lost.add(own.renamed(it).nickName()));
+        for (Member now : own.roster().members().stream().map(own::renamed).toList()) {
             boolean wasLive = before.member(now.key()).filter(Member::isLive).isPresent();
             if (wasLive && !now.isLive() && !now.key().equals(revoked.key())) {
                 lost.add(now.nickName());
@@ -192,28 +207,28 @@ record MemberRoutes(
         return notes;
     }
 
+    /** A line for each token that worked until its issuer lost its role. */
+    private List<String> endedTokens(Roster before, Member issuer) {
+        return TokenRoutes.usable(before, clock.instant()).stream()
+                .filter(it -> it.issuer().equals(issuer.key()))
+                .map(it ->
+                        "its %s token %s has ended; issue another with `weave invite`"
+                                .formatted(
+                                        it.invitation().isReusable() ? "reusable" : "single-use",
+                                        it.label()))
+                .toList();
+    }
+
     /** Warnings about the ways in which a revoked host could return under another name. */
-    private List<String> waysBack(Roster roster) {
-        List<String> warnings = new ArrayList<>();
-        KeyringStatus keyring = mesh.keyringStatus();
-        if (!keyring.labels().isEmpty()) {
-            warnings.add(
-                    "warning: the password still admits the host under another name; remove it"
-                            + " from every host when `weave members` lists only members, or"
-                            + " change it");
-        }
-        if (keyring.acceptsUnencrypted()) {
-            warnings.add(
-                    "warning: --encryption-transition still admits the host under another name;"
-                            + " remove the flag from every host");
-        }
-        for (IssuedToken token : TokenRoutes.usable(roster, clock.instant())) {
+    private List<String> waysBack(Membership own) {
+        List<String> warnings = new ArrayList<>(OpenHosts.of(own, mesh).warnings());
+        for (IssuedToken token : TokenRoutes.usable(own.roster(), clock.instant())) {
             if (token.invitation().isReusable()) {
                 warnings.add(
                         ("warning: a reusable token of %s would readmit the host; run `weave invite"
                                         + " --withdraw=%s`")
                                 .formatted(
-                                        MemberNames.nickNameOf(roster, token.issuer()),
+                                        MemberNames.nickNameOf(own, token.issuer()),
                                         token.label()));
             }
         }

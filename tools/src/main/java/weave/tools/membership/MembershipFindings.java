@@ -13,7 +13,7 @@ import weave.tools.daemon.findings.Reasons;
 /** The problems of a member that follow from the log and the connections. */
 final class MembershipFindings {
     /** Gossip stops admitting hosts at 7 MiB. */
-    private static final int LOG_WARNING_BYTES = 6 << 20;
+    static final int LOG_WARNING_BYTES = 6 << 20;
 
     private static final String JOIN_AGAIN =
             "to return, run `weave invite` on an administrator and `weave join` here";
@@ -39,10 +39,33 @@ final class MembershipFindings {
                             "log",
                             "the membership log has %s KiB; at 7 MiB no more hosts can join"
                                     .formatted(logBytes >> 10),
-                            "found a new network, and move the hosts to it: see"
-                                    + " docs/operating/members.md"));
+                            "run `weave invite --new-network --reusable` on an administrator, and"
+                                    + " `weave join --replace` with its token on all other hosts"));
         }
+        outdated(own, mesh).ifPresent(findings::add);
         return findings;
+    }
+
+    /** A member was rolled back, or was offline when the feature was first used. */
+    private static Optional<Finding> outdated(Membership own, MeshMembership mesh) {
+        boolean usesDocuments =
+                own.policy().isPresent()
+                        || own.roster().members().stream()
+                                .anyMatch(it ->
+                                        it.isLive()
+                                                && (it.isEphemeral() || !it.groups().isEmpty()));
+        List<String> old =
+                usesDocuments ? MemberNames.nickNamesOf(own, mesh.outdated().stream()) : List.of();
+        return Optional.of(old)
+                .filter(it -> !it.isEmpty())
+                .map(it ->
+                        Finding.warn(
+                                Reasons.MEMBER_OUTDATED,
+                                "members",
+                                "the network uses ephemeral hosts, groups or one policy, which the"
+                                        + " older weaved ignores on "
+                                        + Listing.many(it),
+                                "upgrade weaved there"));
     }
 
     private static Optional<Finding> ended(Membership own) {
@@ -71,10 +94,12 @@ final class MembershipFindings {
         return switch (self.status()) {
             case VOID ->
                     "this host's certificate is void, because its issuer was revoked or demoted";
+            case LEFT -> "this host has left the network";
+            case EXPIRED -> "this host is ephemeral, and was absent for too long";
             case DISPLACED -> "another key has an earlier certificate for this host's peer name";
             default ->
                     "this host was revoked by "
-                            + MemberNames.nickNameOf(own.roster(), self.revokedBy().orElseThrow());
+                            + MemberNames.nickNameOf(own, self.revokedBy().orElseThrow());
         };
     }
 
@@ -84,6 +109,7 @@ final class MembershipFindings {
         String message = rejection.host() + " refuses this host: " + rejection.reason().text();
         String remedy =
                 (rejection.reason() == Refusal.KEY_REVOKED
+                                        || rejection.reason() == Refusal.HOST_EXPIRED
                                 ? ""
                                 : "see `weave members --all` on an administrator; ")
                         + JOIN_AGAIN;
@@ -99,7 +125,7 @@ final class MembershipFindings {
                 neighbour.nickName()
                         + " is a member of another network, and stays connected only by the"
                         + " password or the transition",
-                "keep one network: run `weave invite` on its administrator, and `weave join` on"
-                        + " the hosts of the other");
+                "keep one network: run `weave invite` on its administrator, and `weave join"
+                        + " --replace` on the hosts of the other");
     }
 }

@@ -64,7 +64,7 @@ public final class MembershipService implements Service {
         disk = scheduler.serial();
         store = new MemberStore(files, loop, clock);
         enrolment = new Enrolment(config, mesh, store, loop, disk, clock);
-        seen = new LastSeen(files.lastSeen(), mesh, loop, clock);
+        seen = new LastSeen(files.lastSeen(), config.nickname(), mesh, loop, clock);
         watch = new IdentityWatch(new IdentityFile(config.identity().file()), scheduler);
         mesh.membership().onChange(this::changed);
         identity.ifPresent(own -> mesh.membership().use(store.load(own)));
@@ -73,8 +73,9 @@ public final class MembershipService implements Service {
     private void changed() {
         Membership own = mesh.membership().current().orElseThrow();
         if (followed.equals(Optional.of(own))) {
-            RosterChanges.between(roster, own.roster()).forEach(line -> LOG.log(Level.INFO, line));
+            RosterChanges.between(roster, own).forEach(line -> LOG.log(Level.INFO, line));
         } else {
+            own.useNickNames(seen::nickNameOf);
             LOG.log(
                     Level.INFO,
                     "This host is in network %s; its role: %s"
@@ -108,6 +109,7 @@ public final class MembershipService implements Service {
     public void addRoutes(Routes routes) {
         var members = new MemberRoutes(config, mesh, enrolment, seen, clock);
         var tokens = new TokenRoutes(mesh, enrolment, addresses, observed, loop, disk, clock);
+        var departure = new DepartureRoutes(mesh);
         routes.addForRoot("GET", "/members", Body.FORM, members::list)
                 .addForRoot("GET", "/members/records", Body.FORM, members::records)
                 .addForRoot("GET", "/members/identity", Body.FORM, members::host)
@@ -115,6 +117,8 @@ public final class MembershipService implements Service {
                 .addForRoot("POST", "/members/revoke", Body.FORM, members::revoke)
                 .addForRoot("POST", "/members/promote", Body.FORM, members::promote)
                 .addForRoot("POST", "/members/demote", Body.FORM, members::demote)
+                .add("GET", "/members/departure", departure::warning)
+                .add("POST", "/members/departure", departure::announce)
                 .addForRoot("GET", "/members/tokens", Body.FORM, tokens::list)
                 .addForRoot("POST", "/members/tokens", Body.FORM, tokens::invite)
                 .addForRoot("POST", "/members/withdraw", Body.FORM, tokens::withdraw);
@@ -139,6 +143,7 @@ public final class MembershipService implements Service {
         List<Finding> findings = new ArrayList<>();
         if (followed.isPresent()) {
             findings.addAll(MembershipFindings.of(followed.get(), mesh.membership()));
+            findings.addAll(OpenHosts.of(followed.get(), mesh).findings());
             watch.finding().filter(_ -> !enrolment.isChanging()).ifPresent(findings::add);
             store.finding().ifPresent(findings::add);
         }

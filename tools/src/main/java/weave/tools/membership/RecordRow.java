@@ -27,7 +27,7 @@ record RecordRow(String id, Instant time, String signedBy, String statement, boo
                         new RecordRow(
                                 it.id().abbreviated(),
                                 it.time(),
-                                MemberNames.nickNameOf(roster, own.authorOf(it)),
+                                MemberNames.nickNameOf(own, own.authorOf(it)),
                                 describe(own, it),
                                 !roster.isVoid(it)))
                 .toList();
@@ -44,17 +44,16 @@ record RecordRow(String id, Instant time, String signedBy, String statement, boo
     }
 
     private static String describe(Membership own, LogRecord record) {
-        Roster roster = own.roster();
         return switch (record.statement()) {
             case Statement.Certificate _ when record.equals(own.identity().founding()) ->
                     "found the network";
-            case Statement.Certificate it when it.token() == 0 ->
-                    "promote " + host(roster, it.key());
+            case Statement.Certificate it when it.token() == 0 -> "promote " + host(own, it.key());
             case Statement.Certificate it ->
-                    "admit %s%s with %s"
+                    "admit %s%s%s with %s"
                             .formatted(
-                                    host(roster, it.key()),
+                                    host(own, it.key()),
                                     it.isAdministrator() ? " as administrator" : "",
+                                    Listing.inGroups(it.grant().groups()),
                                     token(it.token()));
             case Statement.Invitation it ->
                     "issue %s%s, until %s"
@@ -63,14 +62,15 @@ record RecordRow(String id, Instant time, String signedBy, String statement, boo
                                     token(it.token()),
                                     it.expires());
             case Statement.Withdrawal it -> "withdraw " + token(it.token());
-            case Statement.Revocation it -> "revoke " + host(roster, it.key());
-            case Statement.Demotion it -> "demote " + host(roster, it.key());
+            case Statement.Revocation it ->
+                    (it.isDeparture() ? "note the departure of " : "revoke ") + host(own, it.key());
+            case Statement.Demotion it -> "demote " + host(own, it.key());
             case Statement.Unknown _ -> "of a later version";
         };
     }
 
-    private static String host(Roster roster, MemberKey key) {
-        return MemberNames.nickNameOf(roster, key) + " (key " + key.abbreviated() + ")";
+    private static String host(Membership own, MemberKey key) {
+        return MemberNames.nickNameOf(own, key) + " (key " + key.abbreviated() + ")";
     }
 
     private static String token(long id) {

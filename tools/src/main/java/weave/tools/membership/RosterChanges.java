@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import weave.gossip.membership.Member;
+import weave.gossip.membership.Membership;
 import weave.gossip.membership.Roster;
 import weave.tools.support.TerminalText;
 
@@ -14,13 +15,15 @@ final class RosterChanges {
 
     private RosterChanges() {}
 
-    static List<String> between(Roster before, Roster after) {
+    static List<String> between(Roster before, Membership own) {
         List<String> lines = new ArrayList<>();
-        for (Member member : after.members()) {
+        for (Member member : own.roster().members()) {
             Optional<Member.Status> earlier = before.member(member.key()).map(Member::status);
             if (!earlier.equals(Optional.of(member.status()))) {
-                String event = event(after, member, earlier.isEmpty());
-                lines.add(TerminalText.oneLine("member " + member.label() + " " + event));
+                String event = event(own, member, earlier.isEmpty());
+                lines.add(
+                        TerminalText.oneLine(
+                                "member " + own.renamed(member).label() + " " + event));
             }
         }
         return lines.size() <= LINES_MAX
@@ -28,19 +31,19 @@ final class RosterChanges {
                 : List.of(lines.size() + " members have changed; see weave members --records");
     }
 
-    private static String event(Roster roster, Member member, boolean isNew) {
+    private static String event(Membership own, Member member, boolean isNew) {
         if (isNew && member.isLive()) {
             return "has joined as %s, invited by %s"
                     .formatted(
                             MemberNames.roleOf(member),
-                            MemberNames.nickNameOf(roster, member.invitedBy()));
+                            MemberNames.nickNameOf(own, member.invitedBy()));
         }
         return switch (member.status()) {
             case ADMINISTRATOR -> "is an administrator now";
             case MEMBER -> "is an ordinary member now";
             case REVOKED ->
                     "was revoked by "
-                            + MemberNames.nickNameOf(roster, member.revokedBy().orElseThrow());
+                            + MemberNames.nickNameOf(own, member.revokedBy().orElseThrow());
             case LEFT -> "has left";
             case EXPIRED -> "was absent for too long, and is no member any more";
             case VOID -> "has lost its certificate, whose issuer was revoked or demoted";

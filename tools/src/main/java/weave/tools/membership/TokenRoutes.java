@@ -8,11 +8,13 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import weave.gossip.membership.Administration.TokenTerms;
+import weave.gossip.membership.Grant;
 import weave.gossip.membership.IssuedToken;
 import weave.gossip.membership.JoinToken;
 import weave.gossip.membership.Membership;
@@ -43,10 +45,17 @@ record TokenRoutes(
     private static final int ID_LENGTH_MIN = 4;
 
     CompletionStage<Response> invite(Request request) {
-        request.expect("seconds", "reusable", "admin", "address");
+        request.expect(
+                "seconds", "reusable", "admin", "address", "group", "ephemeral", "new-network");
         Duration lifetime = Duration.ofSeconds(request.number("seconds", 1, SECONDS_MAX));
         boolean isReusable = request.flag("reusable");
         boolean isAdmin = request.flag("admin");
+        boolean isNewNetwork = request.flag("new-network");
+        Grant grant = grantIn(request);
+        if (isAdmin && grant.isEphemeral()) {
+            throw new RefusalException(
+                    Response.BAD_REQUEST, "an ephemeral host cannot be an administrator");
+        }
         List<String> given = request.all("address").stream().map(this::checked).toList();
         if (given.size() > JoinToken.ADDRESSES_MAX) {
             throw new RefusalException(
@@ -56,8 +65,25 @@ record TokenRoutes(
         return CompletableFuture.supplyAsync(
                         () -> given.isEmpty() ? addresses.choose(seen) : given, worker)
                 .thenComposeAsync(
-                        chosen -> invite(new TokenTerms(lifetime, isReusable, isAdmin, chosen)),
+                        chosen ->
+                                invite(
+                                        new TokenTerms(
+                                                lifetime, isReusable, isAdmin, chosen, grant),
+                                        isNewNetwork),
                         loop);
+    }
+
+    private static Grant grantIn(Request request) {
+        Optional<Duration> absence =
+                request.all("ephemeral").isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(
+                                Duration.ofSeconds(request.number("ephemeral", 1, SECONDS_MAX)));
+        try {
+            return Grant.of(request.all("group"), absence);
+        } catch (MembershipException e) {
+            throw new RefusalException(Response.BAD_REQUEST, "--group: " + e.getMessage());
+        }
     }
 
     private String checked(String address) {
@@ -71,42 +97,74 @@ record TokenRoutes(
                                 "--address: want host[:port], at which others reach this host"));
     }
 
-    private CompletionStage<Response> invite(TokenTerms terms) {
+    private CompletionStage<Response> invite(TokenTerms terms, boolean isNewNetwork) {
         if (terms.addresses().isEmpty()) {
             throw EnrolmentChecks.conflict(
                     "this host has no address that others could dial; give one with --address");
         }
+        if (isNewNetwork && enrolment.needsReplacing()) {
+            return enrolment
+                    .refound()
+                    .thenCompose(own ->
+                            issue(
+                                    own,
+                                    terms,
+                                    List.of(
+                                            founded(own),
+                                            "the other hosts are cut off from this one until they"
+                                                + " join; their containers keep their addresses"),
+                                    true));
+        }
+        if (!terms.grant().equals(Grant.NONE)) {
+            EnrolmentChecks.requireUpgraded(
+                    mesh, terms.grant().isEphemeral() ? "--ephemeral" : "--group");
+        }
         boolean isFirst = mesh.membership().current().isEmpty() && !enrolment.isChanging();
-        return enrolment.currentOrFounded().thenCompose(own -> issue(own, terms, isFirst));
+        return enrolment
+                .currentOrFounded()
+                .thenCompose(own ->
+                        issue(
+                                own,
+                                terms,
+                                isFirst ? List.of(founded(own)) : List.of(),
+                                isNewNetwork));
     }
 
-    private CompletionStage<Response> issue(Membership own, TokenTerms terms, boolean isFirst) {
+    private static String founded(Membership own) {
+        return "founded network %s; this host is its administrator"
+                .formatted(own.identity().network().abbreviated());
+    }
+
+    private CompletionStage<Response> issue(
+            Membership own, TokenTerms terms, List<String> firstNotes, boolean isReplacing) {
         JoinToken token;
         try {
             token = own.administration().invite(terms, new SecureRandom());
         } catch (MembershipException e) {
             throw EnrolmentChecks.conflict(e.getMessage());
         }
-        List<String> notes = new ArrayList<>();
-        if (isFirst) {
-            notes.add(
-                    "founded network %s; this host is its administrator"
-                            .formatted(token.network().abbreviated()));
-        }
+        List<String> notes = new ArrayList<>(firstNotes);
         notes.add(
-                "%s admits %s%s within %s, at %s"
+                "%s admits %s%s%s within %s, at %s"
                         .formatted(
                                 token,
                                 terms.isReusable() ? "any number of hosts" : "one host",
                                 terms.isForAdministrator() ? " as administrator" : "",
+                                Listing.inGroups(terms.grant().groups()),
                                 Listing.rough(terms.lifetime()),
                                 String.join(" or ", terms.addresses())));
+        terms.grant()
+                .absence()
+                .ifPresent(time ->
+                        notes.add(
+                                "its hosts lose their membership and addresses after an absence of "
+                                        + Listing.rough(time)));
+        String command = isReplacing ? "weave join --replace " : "weave join ";
         // A host that joins is refused while the log is unwritable, so the token is withheld.
         return own.saved()
                 .handle((_, failure) ->
                         failure == null
-                                ? new Outcome("weave join " + token.reveal(), notes, true)
-                                        .response()
+                                ? new Outcome(command + token.reveal(), notes, true).response()
                                 : Response.refusal(
                                         Response.SERVICE_UNAVAILABLE,
                                         Failures.cause(failure).getMessage()
@@ -115,21 +173,36 @@ record TokenRoutes(
 
     CompletionStage<Response> list(Request request) {
         request.expect();
-        Roster roster = EnrolmentChecks.membership(mesh).roster();
+        Membership own = EnrolmentChecks.membership(mesh);
         Instant now = clock.instant();
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("ID", "ISSUER", "USE", "ROLE", "JOINED", "EXPIRES IN"));
-        for (IssuedToken token : usable(roster, now)) {
+        rows.add(
+                List.of(
+                        "ID",
+                        "ISSUER",
+                        "USE",
+                        "ROLE",
+                        "JOINED",
+                        "EXPIRES IN",
+                        "GROUPS",
+                        "ABSENCE"));
+        for (IssuedToken token : usable(own.roster(), now)) {
+            Grant grant = token.invitation().grant();
             rows.add(
                     List.of(
                             token.label(),
-                            MemberNames.nickNameOf(roster, token.issuer()),
+                            MemberNames.nickNameOf(own, token.issuer()),
                             token.invitation().isReusable() ? "reusable" : "single",
                             token.invitation().isForAdministrator() ? "administrator" : "member",
                             Integer.toString(token.uses()),
-                            Listing.rough(Duration.between(now, token.invitation().expires()))));
+                            Listing.rough(Duration.between(now, token.invitation().expires())),
+                            String.join(",", grant.groups()),
+                            grant.absence().map(Listing::rough).orElse("")));
         }
-        String text = rows.size() == 1 ? "No token is valid.\n" : Listing.table(rows);
+        String text =
+                rows.size() == 1
+                        ? "No token is valid.\n"
+                        : Listing.table(Listing.withoutEmptyColumns(rows));
         return CompletableFuture.completedStage(Response.text(Response.OK, text));
     }
 
@@ -161,7 +234,7 @@ record TokenRoutes(
                         .filter(it -> it.isLive() && mesh.peers().find(it.name()).isEmpty())
                         .map(it ->
                                 "warning: its issuer %s is not connected, and accepts the token"
-                                                .formatted(it.label())
+                                                .formatted(own.renamed(it).label())
                                         + " until it hears of this")
                         .toList();
         return Outcome.onceSaved(own, "Withdrew token " + token.label(), notes);

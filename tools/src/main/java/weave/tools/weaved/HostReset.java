@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import weave.gossip.membership.Membership;
 import weave.kernel.endpoint.PolicyEnforcer;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
@@ -28,6 +29,7 @@ import weave.tools.host.WeaveBridge;
 import weave.tools.host.firewall.FirewallException;
 import weave.tools.host.monitor.HostState;
 import weave.tools.kubernetes.setup.ClusterSafeguardsCache;
+import weave.tools.membership.Departure;
 import weave.tools.membership.MemberFiles;
 import weave.tools.support.FileTrouble;
 import weave.tools.support.HostException;
@@ -209,7 +211,9 @@ public final class HostReset {
 
     private static List<String> removeIdentity(NodeConfig config) {
         List<String> left = new ArrayList<>();
-        for (Path file : MemberFiles.of(config).all()) {
+        MemberFiles files = MemberFiles.of(config);
+        files.stored().ifPresent(own -> depart(files, own));
+        for (Path file : files.all()) {
             try {
                 Files.deleteIfExists(file);
             } catch (IOException e) {
@@ -217,6 +221,21 @@ public final class HostReset {
             }
         }
         return left;
+    }
+
+    private static void depart(MemberFiles files, Membership own) {
+        Departure.warning(own).ifPresent(line -> LOG.log(Level.WARNING, "reset: " + line));
+        if (!Departure.isDue(own)) {
+            return;
+        }
+        LOG.log(Level.WARNING, "reset: " + Departure.unannounced(own));
+        try {
+            files.saveDeparture(own);
+        } catch (IOException e) {
+            LOG.log(
+                    Level.WARNING,
+                    "reset: cannot save this host's departure: " + FileTrouble.reason(e));
+        }
     }
 
     private static List<String> removeFiles(String prefix) {

@@ -19,6 +19,7 @@ public final class MembersClient {
      * @param role such as {@code member} or {@code revoked}; empty likewise
      * @param hasFlag whether the daemon was started with {@code --identity-file}
      * @param flagsFile the file of flags with which it was started
+     * @param departureFile where a reset leaves a departure; empty for an older daemon
      */
     public record Host(
             String name,
@@ -27,7 +28,8 @@ public final class MembersClient {
             String role,
             Path identityFile,
             boolean hasFlag,
-            Optional<Path> flagsFile) {
+            Optional<Path> flagsFile,
+            Optional<Path> departureFile) {
         /** Reads a successful response to {@link MembersClient#host}. */
         public static Host of(String body) throws IOException {
             Json json = new Json(JsonReader.values(body).getFirst());
@@ -38,11 +40,29 @@ public final class MembersClient {
                     json.field("Role").text(),
                     Path.of(json.field("IdentityFile").text()),
                     json.field("HasFlag").isTrue(),
-                    Optional.of(json.field("FlagsFile").text())
-                            .filter(text -> !text.isEmpty())
-                            .map(Path::of));
+                    pathIn(json.field("FlagsFile")),
+                    pathIn(json.field("DepartureFile")));
+        }
+
+        private static Optional<Path> pathIn(Json field) {
+            return Optional.of(field.text()).filter(text -> !text.isEmpty()).map(Path::of);
         }
     }
+
+    /**
+     * The terms of a token.
+     *
+     * @param absence present for ephemeral hosts
+     * @param isNewNetwork whether the host first leaves its network, and founds another
+     */
+    public record Invitation(
+            Duration lifetime,
+            boolean isReusable,
+            boolean isAdmin,
+            List<String> addresses,
+            List<String> groups,
+            Optional<Duration> absence,
+            boolean isNewNetwork) {}
 
     /**
      * The result of a change.
@@ -106,14 +126,16 @@ public final class MembersClient {
     }
 
     /** The response is an {@link Outcome}, as for all methods below. */
-    public Reply invite(Duration lifetime, boolean reusable, boolean admin, List<String> addresses)
-            throws IOException {
+    public Reply invite(Invitation terms) throws IOException {
         Form form =
                 new Form()
-                        .add("seconds", lifetime.toSeconds())
-                        .flag("reusable", reusable)
-                        .flag("admin", admin)
-                        .all("address", addresses);
+                        .add("seconds", terms.lifetime().toSeconds())
+                        .flag("reusable", terms.isReusable())
+                        .flag("admin", terms.isAdmin())
+                        .all("address", terms.addresses())
+                        .all("group", terms.groups())
+                        .flag("new-network", terms.isNewNetwork());
+        terms.absence().ifPresent(time -> form.add("ephemeral", time.toSeconds()));
         return http.post("/members/tokens", form);
     }
 

@@ -35,11 +35,16 @@ import weave.tools.support.http.BareHttp.Reply;
             "  weave invite",
             "  weave invite --admin --address=host1.example.com",
             "  weave invite --reusable --expires=30d",
+            "  weave invite --reusable --expires=30d --ephemeral=15m --group=workers",
+            "  weave invite --reusable --new-network",
             "  weave invite --withdraw=3fa81c0e5b7d9246"
         })
 final class InviteCommand extends Subcommand {
     private static final Duration LIFETIME_DEFAULT = Duration.ofHours(1);
     private static final Duration LIFETIME_MAX = Duration.ofDays(3650);
+
+    /** A shorter one could end a host that only restarts its daemon. */
+    private static final Duration ABSENCE_MIN = Duration.ofSeconds(10);
 
     @Option(
             names = "--expires",
@@ -52,6 +57,30 @@ final class InviteCommand extends Subcommand {
 
     @Option(names = "--admin", description = "Make the new host an administrator.")
     private boolean isAdmin;
+
+    @Option(
+            names = "--group",
+            paramLabel = "<name>",
+            description = "Put the new host in a group, which policies can select; repeatable.")
+    private List<String> groups = new ArrayList<>();
+
+    @Option(
+            names = "--ephemeral",
+            paramLabel = "<absence>",
+            arity = "0..1",
+            fallbackValue = "1h",
+            description =
+                    "End the new host's membership, and reclaim its addresses, after it has been"
+                            + " absent for this time. [1h]")
+    private String ephemeral;
+
+    @Option(
+            names = "--new-network",
+            description =
+                    "When every administrator is lost, or the log is full: leave this host's"
+                        + " network, and found another. Run the printed command on all other hosts."
+                        + " Containers keep their addresses.")
+    private boolean isNewNetwork;
 
     @Option(
             names = "--address",
@@ -70,10 +99,29 @@ final class InviteCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException {
-        boolean hasTerms = expires != null || isReusable || isAdmin || !addresses.isEmpty();
+        boolean hasTerms =
+                expires != null
+                        || isReusable
+                        || isAdmin
+                        || !addresses.isEmpty()
+                        || !groups.isEmpty()
+                        || ephemeral != null
+                        || isNewNetwork;
         refuseIf(isList && (hasTerms || withdrawn != null), "--list takes no other option");
         refuseIf(withdrawn != null && hasTerms, "--withdraw takes no other option");
-        Duration lifetime = expires == null ? LIFETIME_DEFAULT : lifetime();
+        refuseIf(isAdmin && ephemeral != null, "an --ephemeral host cannot be an --admin");
+        var terms =
+                new MembersClient.Invitation(
+                        expires == null
+                                ? LIFETIME_DEFAULT
+                                : duration("--expires", expires, Duration.ofSeconds(1)),
+                        isReusable,
+                        isAdmin,
+                        Arguments.split(addresses),
+                        Arguments.split(groups),
+                        Optional.ofNullable(ephemeral)
+                                .map(it -> duration("--ephemeral", it, ABSENCE_MIN)),
+                        isNewNetwork);
         MembersClient client = MemberCommands.connect(weave);
         if (isList) {
             return weave.print(client.tokens());
@@ -81,7 +129,7 @@ final class InviteCommand extends Subcommand {
         if (withdrawn != null) {
             return MemberCommands.print(weave, out(), client.withdraw(idOf(withdrawn)));
         }
-        Reply reply = client.invite(lifetime, isReusable, isAdmin, Arguments.split(addresses));
+        Reply reply = client.invite(terms);
         // Also after a refusal, which may have come after the founding.
         MembersClient.Host host = MemberCommands.host(client);
         if (reply.isSuccess() || (!host.network().isEmpty() && host.flagsFile().isPresent())) {
@@ -90,14 +138,16 @@ final class InviteCommand extends Subcommand {
         return MemberCommands.print(weave, out(), reply);
     }
 
-    private Duration lifetime() {
+    private Duration duration(String flag, String text, Duration min) {
         Optional<Duration> given =
-                expires.matches("[0-9]{1,9} ?(d|days?)")
-                        ? Optional.of(
-                                Duration.ofDays(Long.parseLong(expires.replaceAll("\\D", ""))))
-                        : Durations.parse(expires);
-        return given.filter(time -> time.toSeconds() > 0 && time.compareTo(LIFETIME_MAX) <= 0)
-                .orElseThrow(() -> usageError("--expires: want a duration from 1s to 3650d"));
+                text.matches("[0-9]{1,9} ?(d|days?)")
+                        ? Optional.of(Duration.ofDays(Long.parseLong(text.replaceAll("\\D", ""))))
+                        : Durations.parse(text);
+        return given.filter(time -> time.compareTo(min) >= 0 && time.compareTo(LIFETIME_MAX) <= 0)
+                .orElseThrow(() ->
+                        usageError(
+                                "%s: want a duration from %ss to 3650d"
+                                        .formatted(flag, min.toSeconds())));
     }
 
     /** A whole token stands for its ID. */

@@ -19,8 +19,8 @@ import weave.tools.support.http.BareHttp.Reply;
         description = {
             "Lists the network's members, or changes a member's role.",
             "",
-            "Shows names, keys, roles, who invited whom, and when this host last saw each. Needs"
-                    + " root.",
+            "Shows names, keys, roles, groups, who invited whom, when this host last saw each, and"
+                    + " which hosts admit others without a certificate. Needs root.",
             ""
         },
         subcommands = {MembersCommand.Promote.class, MembersCommand.Demote.class},
@@ -32,7 +32,7 @@ import weave.tools.support.http.BareHttp.Reply;
             "  weave members promote host2"
         })
 final class MembersCommand extends Subcommand {
-    @Option(names = "--all", description = "Include revoked hosts.")
+    @Option(names = "--all", description = "Include former members.")
     private boolean isAll;
 
     @Option(
