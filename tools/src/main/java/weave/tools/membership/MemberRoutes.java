@@ -140,10 +140,10 @@ record MemberRoutes(
         }
         notes.addAll(waysBack(own));
         notes.addAll(isolation(own));
-        if (own.roster().holderOf(member.name()).isEmpty()) {
+        if (own.roster().holderOf(member.name()).isEmpty() && member.status() != Member.Status.LEFT) {
             notes.add(
                     "its container addresses stay reserved; when its containers have stopped, run"
-                            + " `weave rmpeer %s` on one host".formatted(member.name()));
+                            + " `weave rmpeer %s` on one administrator".formatted(member.name()));
         }
         return Outcome.onceSaved(own, text, notes);
     }

@@ -199,7 +199,7 @@ public final class Reasons {
     // See docs/operating/members.md and docs/security.md.
 
     /**
-     * Fail: this host is revoked, its certificate void, its peer name taken, or {@code weave join}
+     * Fail: this host is revoked or has expired, its certificate is void, its peer name taken, or {@code weave join}
      * unfinished.
      */
     public static final String MEMBERSHIP_ENDED = "MembershipEnded";
@@ -219,7 +219,7 @@ public final class Reasons {
     /** Fail: a restart would lose membership changes. Make the disk writable. */
     public static final String MEMBERSHIP_LOG_UNWRITABLE = "MembershipLogUnwritable";
 
-    /** Warn: at 7 MiB no more hosts can join. Found a new network. */
+    /** Warn: at 7 MiB no more hosts can join. Run {@code weave invite --new-network}. */
     public static final String MEMBERSHIP_LOG_FULL = "MembershipLogFull";
 
     /** Warn: a member admits hosts without a certificate. Remove its password or transition. */
