@@ -136,6 +136,7 @@ soak_script() { "$top/tools/$1" "${@:2}" && echo "$report_suffix" >>"$work/scrip
 # soak_released NAME
 soak_released() {
     local tree=$work/released-$1 tags='released&!first'
+    [ "$1" != previous ] || tags='released&!first&!latest'
     [ "$1" != first ] || tags='released&!later'
     build_release "${RELEASES[$1]}" "$tree" && released_image "$tree/tools/target/package" "$tree-image" || return
     local -x WEAVED_RELEASED=$tree/tools/target/dist WEAVED_RELEASED_IMAGE=$tree-image

@@ -23,15 +23,6 @@ public sealed interface Statement {
             boolean knowsDocuments,
             Grant grant)
             implements Statement {
-        /** A certificate without the fields that were added to the first format. */
-        public Certificate(
-                MemberKey key,
-                PeerName name,
-                String nickName,
-                boolean isAdministrator,
-                long token) {
-            this(key, name, nickName, isAdministrator, token, false, Grant.NONE);
-        }
 
         /** The same host in another role. */
         Certificate as(boolean administrator, long redeemed) {

@@ -22,6 +22,9 @@ import weave.gossip.handshake.Transcript;
 import weave.gossip.membership.Administration;
 import weave.gossip.membership.Applicant;
 import weave.gossip.membership.Credential;
+import weave.gossip.membership.Digest;
+import weave.gossip.membership.FieldReader;
+import weave.gossip.membership.FieldWriter;
 import weave.gossip.membership.HostIdentity;
 import weave.gossip.membership.JoinToken;
 import weave.gossip.membership.LogRecord;
@@ -42,7 +45,7 @@ class MembershipVectorsTest {
 
     @Test
     void shouldComputeThePagesValuesWhenGivenItsInputs() throws IOException, MembershipException {
-        Membership founder = membership(HostIdentity.found(FOUNDER, "host1", NOW, new Counter(1)));
+        Membership founder = membership(founder());
         HostIdentity first = founder.identity();
         SigningKey key = SigningKey.generate(new Counter(7));
         Administration admin = founder.administration();
@@ -90,6 +93,19 @@ class MembershipVectorsTest {
 
     private void put(String name, byte[] value) {
         values.put(name, HexFormat.of().formatHex(value));
+    }
+
+    /** As 0.2.0 founds a network, without the flag for documents. */
+    private static HostIdentity founder() throws MembershipException {
+        SigningKey key = SigningKey.generate(new Counter(1));
+        FieldWriter body = new FieldWriter().bytes(key.publicKey().bytes());
+        body.bytes(FOUNDER.toBytes()).u8(1).i64(0).text("host1");
+        FieldWriter record =
+                new FieldWriter().bytes(fill(0, 32)).bytes(Digest.of(fill(2, 32)).bytes());
+        record.i64(0).i64(NOW.getEpochSecond()).u8(1).block(body.toBytes());
+        record.bytes(key.sign("weaved record", record.toBytes()));
+        return HostIdentity.of(
+                key, LogRecord.read(new FieldReader(record.toBytes())), new Credential(List.of()));
     }
 
     private static Membership membership(HostIdentity identity) throws MembershipException {

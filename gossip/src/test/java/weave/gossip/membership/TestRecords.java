@@ -29,7 +29,8 @@ public final class TestRecords {
     }
 
     public LogRecord certify(MemberKey member, PeerName name, boolean isAdministrator) {
-        return add(new Statement.Certificate(member, name, "", isAdministrator, 0));
+        return add(
+                new Statement.Certificate(member, name, "", isAdministrator, 0, true, Grant.NONE));
     }
 
     /** Adds records without effect. */

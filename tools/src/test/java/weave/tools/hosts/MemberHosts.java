@@ -1,30 +1,72 @@
 package weave.tools.hosts;
 
-import java.util.List;
-import java.util.stream.Stream;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Steps that the tests of members' traffic share. */
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import weave.gossip.membership.JoinToken;
+import weave.testkit.Await;
+import weave.testkit.NetworkNamespace.Result;
+
+/** Steps that the tests of members share. */
 final class MemberHosts {
     private MemberHosts() {}
 
     /** Returns a token for any number of hosts; the first call founds the network. */
-    static String invite(Host issuer) {
-        return weave(issuer, "invite", "--reusable", "--address=" + issuer.address())
-                .strip()
-                .substring("weave join ".length());
+    static String invite(Host issuer, String... options) {
+        Stream<String> command = Stream.of("invite", "--reusable", "--address=" + issuer.address());
+        String printed =
+                weave(issuer, Stream.concat(command, Stream.of(options)).toArray(String[]::new))
+                        .orFail();
+        return printed.substring(printed.indexOf(JoinToken.PREFIX)).strip();
     }
 
     static void join(Host host, String token) {
-        weave(host, "join", token);
+        weave(host, "join", token).orFail();
     }
 
     static void revoke(Host administrator, Host victim) {
-        weave(administrator, "revoke", victim.nickname());
+        weave(administrator, "revoke", victim.nickname()).orFail();
     }
 
     /** These commands need the daemon's unix socket. */
-    private static String weave(Host host, String... arguments) {
-        List<String> command = Stream.concat(Stream.of(Host.WEAVE), Stream.of(arguments)).toList();
-        return host.run(command).orFail();
+    static Result weave(Host host, String... arguments) {
+        return host.run(Stream.concat(Stream.of(Host.WEAVE), Stream.of(arguments)).toList());
+    }
+
+    static void awaitMembers(Host host, String pattern) {
+        Await.until(
+                () -> pattern + " in " + host.weave("members", "--all"),
+                Host.SOON,
+                () -> isFound(pattern, host.weave("members", "--all").stdout()));
+    }
+
+    static void awaitStatus(Host host, String pattern) {
+        Await.until(
+                () -> pattern + " in " + host.get("/status"),
+                Host.SOON,
+                () -> isFound(pattern, host.get("/status")));
+    }
+
+    static void awaitStatusWithout(Host host, String pattern) {
+        Await.until(
+                () -> "no " + pattern + " in " + host.get("/status"),
+                Host.SOON,
+                () -> !isFound(pattern, host.get("/status")));
+    }
+
+    static void assertRefused(String pattern, Result result) {
+        assertEquals(1, result.exit(), result.toString());
+        assertEquals(1, result.stderr().lines().count(), result.stderr());
+        assertFound(pattern, result.stderr());
+    }
+
+    static void assertFound(String pattern, String text) {
+        assertTrue(isFound(pattern, text), pattern + " in:\n" + text);
+    }
+
+    private static boolean isFound(String pattern, String text) {
+        return Pattern.compile(pattern).matcher(text).find();
     }
 }

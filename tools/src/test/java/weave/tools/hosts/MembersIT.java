@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static weave.tools.hosts.MemberHosts.assertFound;
+import static weave.tools.hosts.MemberHosts.assertRefused;
+import static weave.tools.hosts.MemberHosts.awaitMembers;
+import static weave.tools.hosts.MemberHosts.awaitStatus;
 
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -15,7 +19,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import weave.testkit.Await;
 import weave.testkit.NetworkNamespace.Result;
 import weave.testkit.Privileged;
 import weave.testkit.Soak;
@@ -310,33 +313,5 @@ class MembersIT {
         Result result = host.weave("join", token);
         result.orFail();
         return result;
-    }
-
-    private static void awaitMembers(Host host, String pattern) {
-        Await.until(
-                () -> pattern + " in " + host.weave("members"),
-                Host.SOON,
-                () -> isFound(pattern, host.weave("members").stdout()));
-    }
-
-    private static void awaitStatus(Host host, String pattern) {
-        Await.until(
-                () -> pattern + " in " + host.get("/status"),
-                Host.SOON,
-                () -> isFound(pattern, host.get("/status")));
-    }
-
-    private static void assertRefused(String pattern, Result result) {
-        assertEquals(1, result.exit(), result.toString());
-        assertEquals(1, result.stderr().lines().count(), result.stderr());
-        assertFound(pattern, result.stderr());
-    }
-
-    private static void assertFound(String pattern, String text) {
-        assertTrue(isFound(pattern, text), pattern + " in:\n" + text);
-    }
-
-    private static boolean isFound(String pattern, String text) {
-        return Pattern.compile(pattern).matcher(text).find();
     }
 }
