@@ -33,7 +33,13 @@ public final class HostIdentity {
         random.nextBytes(secret);
         Statement own =
                 new Statement.Certificate(
-                        key.publicKey(), name, NickNames.clean(nickName), true, 0);
+                        key.publicKey(),
+                        name,
+                        NickNames.clean(nickName),
+                        true,
+                        0,
+                        true,
+                        Grant.NONE);
         LogRecord founding = LogRecord.sign(key, Digest.ZERO, Digest.of(secret), 0, now, own);
         return new HostIdentity(key, founding, new Credential(List.of()), founding);
     }
