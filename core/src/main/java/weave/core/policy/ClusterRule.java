@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A rule of a ClusterNetworkPolicy: those are tried in order, before or after the policies of
@@ -32,19 +33,37 @@ public record ClusterRule(
         PASS
     }
 
-    /** The rule as it is enforced: a cluster's Deny also matches pods that are not known yet. */
-    ClusterRule failingClosed() {
-        boolean deniesPods =
-                action == Action.DENY
-                        && connections.peers().stream()
-                                .anyMatch(peer ->
-                                        peer instanceof Peer.Workloads pods && pods.isOfCluster());
-        if (!deniesPods) {
-            return this;
+    /**
+     * The rule as it is enforced. A cluster's Deny also matches pods that are not known yet. A Deny
+     * or Pass by host group denies the addresses whose groups are not known yet.
+     */
+    Stream<ClusterRule> failingClosed() {
+        if (action == Action.ACCEPT) {
+            return Stream.of(this);
         }
-        List<Peer> peers = new ArrayList<>(connections.peers());
-        peers.add(new Peer.UnknownPods());
-        return with(action, new PolicyRule(List.copyOf(peers), connections.ports()));
+        List<Peer> undecided = new ArrayList<>();
+        boolean deniesPods = false;
+        for (Peer peer : connections.peers()) {
+            if (peer instanceof Peer.Workloads pods) {
+                deniesPods |= action == Action.DENY && pods.isOfCluster();
+                if (!pods.selector().hostGroups().isEmpty()) {
+                    undecided.add(Peer.UnknownGroups.of(pods));
+                }
+            }
+        }
+        if (undecided.isEmpty() && !deniesPods) {
+            return Stream.of(this);
+        }
+        undecided.add(new Peer.UnknownPods());
+        if (action == Action.PASS) {
+            return Stream.of(this, denying(undecided));
+        }
+        undecided.addAll(0, connections.peers());
+        return Stream.of(denying(undecided));
+    }
+
+    private ClusterRule denying(List<Peer> peers) {
+        return with(Action.DENY, new PolicyRule(List.copyOf(peers), connections.ports()));
     }
 
     /** A rule of the same policy and name, for the same containers and direction. */

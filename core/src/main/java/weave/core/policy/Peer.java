@@ -95,4 +95,24 @@ public sealed interface Peer {
             return remote.isUnknownPod();
         }
     }
+
+    /**
+     * Containers on hosts whose groups are unknown.
+     *
+     * @param containers the conditions that they must meet besides
+     */
+    record UnknownGroups(Workloads containers) implements Peer {
+        /** The containers that a peer with host groups may turn out to match. */
+        static UnknownGroups of(Workloads peer) {
+            return new UnknownGroups(
+                    new Workloads(peer.selector.onAnyHost(), peer.namespaces, peer.isOfCluster));
+        }
+
+        @Override
+        public boolean fits(
+                String home, Remote remote, Map<String, Map<String, String>> namespaceLabels) {
+            return remote.workload().filter(one -> one.hostGroups().isEmpty()).isPresent()
+                    && containers.fits(home, remote, namespaceLabels);
+        }
+    }
 }

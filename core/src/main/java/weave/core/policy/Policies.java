@@ -2,6 +2,8 @@ package weave.core.policy;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.policy.TieredPolicy.Tier;
@@ -50,7 +52,7 @@ public final class Policies {
                 .filter(policy -> policy.tier() == tier)
                 .sorted(TieredPolicy.PRECEDENCE)
                 .flatMap(policy -> policy.rules().stream())
-                .map(ClusterRule::failingClosed)
+                .flatMap(ClusterRule::failingClosed)
                 .toList();
     }
 
@@ -62,6 +64,25 @@ public final class Policies {
     /** Whether any rule has a domain name. */
     public boolean hasDomainNames() {
         return tieredRules().anyMatch(rule -> rule.connections().hasPatterns());
+    }
+
+    /** The host groups that any selector names. */
+    public Set<String> hostGroups() {
+        List<NamespacePolicy> plain = ofNamespaces.values().stream().flatMap(List::stream).toList();
+        Stream<Selector> ofPeers =
+                Stream.concat(
+                                plain.stream()
+                                        .flatMap(policy -> policy.rules().values().stream())
+                                        .flatMap(List::stream),
+                                tieredRules().map(ClusterRule::connections))
+                        .flatMap(rule -> rule.peers().stream())
+                        .filter(Peer.Workloads.class::isInstance)
+                        .map(peer -> ((Peer.Workloads) peer).selector());
+        Set<String> groups = new TreeSet<>();
+        plain.forEach(policy -> groups.addAll(policy.selector().hostGroups()));
+        tieredRules().forEach(rule -> groups.addAll(rule.selector().hostGroups()));
+        ofPeers.forEach(selector -> groups.addAll(selector.hostGroups()));
+        return groups;
     }
 
     /** What they say of a container's connections in a direction. */

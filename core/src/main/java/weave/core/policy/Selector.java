@@ -1,5 +1,6 @@
 package weave.core.policy;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,13 +13,24 @@ import java.util.regex.Pattern;
  * @param labels with these values
  * @param names globs such as {@code db-*}, of which one must fit; none if names do not matter
  * @param subnets of which one must have an address; none if addresses do not matter
+ * @param hostGroups of which the container's host must be in one; none if hosts do not matter
  */
 public record Selector(
         Map<String, String> labels,
         List<Term> terms,
         List<Pattern> names,
-        List<AddressPrefix> subnets) {
+        List<AddressPrefix> subnets,
+        List<String> hostGroups) {
     public static final Selector ALL = new Selector(Map.of(), List.of(), List.of(), List.of());
+
+    /** A selector for containers on any host. */
+    public Selector(
+            Map<String, String> labels,
+            List<Term> terms,
+            List<Pattern> names,
+            List<AddressPrefix> subnets) {
+        this(labels, terms, names, subnets, List.of());
+    }
 
     /** What a label's value is compared by. */
     public enum Operator {
@@ -45,7 +57,12 @@ public record Selector(
 
     /** Whether only labels matter. */
     boolean isOfLabels() {
-        return names.isEmpty() && subnets.isEmpty();
+        return names.isEmpty() && subnets.isEmpty() && hostGroups.isEmpty();
+    }
+
+    /** The same without the condition on the host. */
+    Selector onAnyHost() {
+        return new Selector(labels, terms, names, subnets);
     }
 
     /** Whether these labels are enough as far as labels matter. */
@@ -57,6 +74,9 @@ public record Selector(
 
     public boolean selects(Workload workload) {
         return selects(workload.labels())
+                && (hostGroups.isEmpty()
+                        || !Collections.disjoint(
+                                workload.hostGroups().orElse(Set.of()), hostGroups))
                 && (names.isEmpty()
                         || names.stream().anyMatch(name -> name.matcher(workload.name()).matches()))
                 && (subnets.isEmpty()

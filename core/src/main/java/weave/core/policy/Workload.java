@@ -2,6 +2,8 @@ package weave.core.policy;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * A container or pod that has addresses of its own. Those that have ended have none any more, and
@@ -9,6 +11,7 @@ import java.util.Map;
  *
  * @param ports that have a name
  * @param isOutsider whether it shares the network with a Kubernetes cluster without being its pod
+ * @param hostGroups the groups that its host's certificate carries; empty while that is unknown
  */
 public record Workload(
         String namespace,
@@ -16,9 +19,23 @@ public record Workload(
         Map<String, String> labels,
         List<AddressPrefix> addresses,
         List<NamedPort> ports,
-        boolean isOutsider) {
+        boolean isOutsider,
+        Optional<Set<String>> hostGroups) {
 
-    /** A workload that every selector can match. */
+    private static final Optional<Set<String>> NO_GROUPS = Optional.of(Set.of());
+
+    /** A workload whose host is in no group. */
+    public Workload(
+            String namespace,
+            String name,
+            Map<String, String> labels,
+            List<AddressPrefix> addresses,
+            List<NamedPort> ports,
+            boolean isOutsider) {
+        this(namespace, name, labels, addresses, ports, isOutsider, NO_GROUPS);
+    }
+
+    /** A workload that is no outsider. */
     public Workload(
             String namespace,
             String name,
@@ -33,14 +50,21 @@ public record Workload(
 
     /** The same with other addresses. */
     public Workload at(List<AddressPrefix> others) {
-        return new Workload(namespace, name, labels, others, ports, isOutsider);
+        return new Workload(namespace, name, labels, others, ports, isOutsider, hostGroups);
     }
 
     /** The same with another {@link #isOutsider}. */
     public Workload asOutsider(boolean isOne) {
         return isOne == isOutsider
                 ? this
-                : new Workload(namespace, name, labels, addresses, ports, isOne);
+                : new Workload(namespace, name, labels, addresses, ports, isOne, hostGroups);
+    }
+
+    /** The same with other {@link #hostGroups}. */
+    public Workload inGroups(Optional<Set<String>> groups) {
+        return groups.equals(hostGroups)
+                ? this
+                : new Workload(namespace, name, labels, addresses, ports, isOutsider, groups);
     }
 
     /** What people call it, like {@code default/web-1}. */

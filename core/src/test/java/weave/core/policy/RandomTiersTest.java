@@ -142,7 +142,8 @@ class RandomTiersTest {
                             && !OVERLAY.contains(to)
                             && names.stream().anyMatch(name -> name.matches(regex));
                 }
-                case Peer.UnknownPods _ -> throw new IllegalArgumentException("no policy has it");
+                case Peer.UnknownPods _, Peer.UnknownGroups _ ->
+                        throw new IllegalArgumentException("no policy has it");
             };
         }
 

@@ -18,13 +18,23 @@ public final class LoadedPolicies implements PolicyFile.Listener {
     private static final int FINDINGS_MAX = 10;
 
     private final String file;
+    private final String remedy;
     private final List<NamespacePolicy> policies = new ArrayList<>();
     private final List<TieredPolicy> tiered = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
     private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
+    private Optional<String> firstError = Optional.empty();
 
     public LoadedPolicies(String file) {
+        this(file, "correct the file; for all problems: weave policy check " + file);
+    }
+
+    /**
+     * @param remedy that of each finding
+     */
+    public LoadedPolicies(String file, String remedy) {
         this.file = file;
+        this.remedy = remedy;
     }
 
     @Override
@@ -44,6 +54,9 @@ public final class LoadedPolicies implements PolicyFile.Listener {
                 problems.stream()
                         .filter(problem -> problem.kind() != Kind.DOUBTFUL)
                         .max(Comparator.comparing(PolicyProblem::kind));
+        if (firstError.isEmpty()) {
+            firstError = worst.filter(PolicyProblem::isError).map(PolicyProblem::message);
+        }
         if (worst.isPresent()
                 && counts.merge(worst.get().kind(), 1, Integer::sum) <= FINDINGS_MAX) {
             String subject = PolicyException.oneLine(PolicyField.truncate(name));
@@ -59,7 +72,6 @@ public final class LoadedPolicies implements PolicyFile.Listener {
     }
 
     private Finding finding(Kind kind, String subject, String message) {
-        String remedy = "correct the file; for all problems: weave policy check " + file;
         return switch (kind) {
             case FAULTY -> Finding.fail(Reasons.POLICY_INVALID, subject, message, remedy);
             case NONCONFORMING ->
@@ -79,6 +91,11 @@ public final class LoadedPolicies implements PolicyFile.Listener {
 
     public List<TieredPolicy> tiered() {
         return List.copyOf(tiered);
+    }
+
+    /** The first problem for which {@code weave policy check} fails. */
+    public Optional<String> firstError() {
+        return firstError;
     }
 
     public List<Finding> findings() {

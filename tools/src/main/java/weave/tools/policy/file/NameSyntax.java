@@ -32,6 +32,10 @@ public final class NameSyntax {
         return text.length() <= LABEL_MAX && DNS_LABEL.matcher(text).matches();
     }
 
+    static boolean isHostGroup(String text) {
+        return isNamespace(text);
+    }
+
     static boolean isObjectName(String text) {
         return text.length() <= SUBDOMAIN_MAX && DNS_SUBDOMAIN.matcher(text).matches();
     }

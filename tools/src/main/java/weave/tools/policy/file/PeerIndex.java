@@ -54,6 +54,7 @@ final class PeerIndex {
             }
             case Peer.Domain domain -> domain.pattern();
             case Peer.UnknownPods unknown -> unknown;
+            case Peer.UnknownGroups unknown -> unknown;
         };
     }
 

@@ -63,8 +63,13 @@ public final class PolicyCheck implements PolicyFile.Listener {
      * @param isStrict whether warnings fail it, too
      */
     public boolean run(Path file, boolean isStrict) {
+        return run(file.toString(), PolicyFile.content(file), isStrict);
+    }
+
+    /** The same for content from anywhere, with its name for messages. */
+    public boolean run(String file, PolicyFile.Content content, boolean isStrict) {
         try {
-            PolicyFile.read(file, this);
+            PolicyFile.read(file, content, this);
         } catch (PolicyException unreadable) {
             errors++;
             err.accept(unreadable.getMessage());
@@ -106,7 +111,7 @@ public final class PolicyCheck implements PolicyFile.Listener {
         }
     }
 
-    private void analyseTiers(Path file) {
+    private void analyseTiers(String file) {
         boolean isComplete =
                 TierAnalysis.run(
                         tiered,

@@ -69,6 +69,12 @@ public final class PolicyFile {
         void refused(PolicyException reason);
     }
 
+    /** Opens the bytes of a file. */
+    @FunctionalInterface
+    public interface Content {
+        InputStream open() throws IOException;
+    }
+
     /** The file has neither an object nor a comment, as after an interrupted write. */
     public static final class Blank extends PolicyException {
         private static final long serialVersionUID = 1L;
@@ -123,18 +129,44 @@ public final class PolicyFile {
      * @throws PolicyException if it is missing, blank, over a limit, or not YAML
      */
     public static void read(Path path, Listener listener) {
-        try {
+        read(path.toString(), content(path), listener);
+    }
+
+    /** The same for content from anywhere, with its name for messages. */
+    public static void read(String source, Content content, Listener listener) {
+        try (InputStream bytes = content.open()) {
+            read(source, bytes, listener);
+        } catch (IOException e) {
+            throw unreadable(source, e);
+        }
+    }
+
+    /**
+     * A file's bytes, unparsed.
+     *
+     * @throws PolicyException if it is missing or too large
+     */
+    public static byte[] bytes(Path path) {
+        try (InputStream bytes = new LimitedInputStream(content(path).open())) {
+            return bytes.readAllBytes();
+        } catch (IOException e) {
+            throw unreadable(path.toString(), e);
+        }
+    }
+
+    static Content content(Path path) {
+        return () -> {
             if (Files.size(path) > LENGTH_MAX) {
                 throw new PolicyException(path + " is larger than " + (LENGTH_MAX >> 20) + " MB");
             }
-            try (InputStream bytes = Files.newInputStream(path)) {
-                read(path.toString(), bytes, listener);
-            }
-        } catch (NoSuchFileException e) {
-            throw new PolicyException(path + ": there is no such file", e);
-        } catch (IOException e) {
-            throw new PolicyException(path + " cannot be read: " + FileTrouble.reason(e), e);
-        }
+            return Files.newInputStream(path);
+        };
+    }
+
+    private static PolicyException unreadable(String source, IOException e) {
+        return e instanceof NoSuchFileException
+                ? new PolicyException(source + ": there is no such file", e)
+                : new PolicyException(source + " cannot be read: " + FileTrouble.reason(e), e);
     }
 
     public static void read(String source, InputStream bytes, Listener listener)

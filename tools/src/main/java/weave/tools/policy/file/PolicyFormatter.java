@@ -121,6 +121,8 @@ public final class PolicyFormatter {
                             : "nodes with " + conditions(nodes.selector());
             case Peer.Domain domain -> domain.pattern().toString();
             case Peer.UnknownPods _ -> "pods that are not known yet";
+            case Peer.UnknownGroups some ->
+                    peer(home, some.containers()) + " on hosts whose groups are unknown";
             case Peer.Block block ->
                     block.prefix()
                             + (block.holes().isEmpty()
@@ -156,7 +158,8 @@ public final class PolicyFormatter {
                         anyOf(
                                 "a name like ",
                                 selector.names().stream().map(PolicyParser::globText)),
-                        anyOf("an address in ", selector.subnets().stream().map(Object::toString)))
+                        anyOf("an address in ", selector.subnets().stream().map(Object::toString)),
+                        anyOf("a host in group ", selector.hostGroups().stream()))
                 .flatMap(parts -> parts)
                 .collect(Collectors.joining(" and "));
     }

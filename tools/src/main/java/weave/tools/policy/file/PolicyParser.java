@@ -26,9 +26,9 @@ import weave.core.policy.Protocol;
 import weave.core.policy.Selector;
 
 /**
- * Parses NetworkPolicy objects of {@code networking.k8s.io/v1}. In files, selectors support two
- * extensions: {@code names} and {@code subnets}. It rejects input that has no meaning; {@link
- * PolicyValidator} finds the remaining mistakes.
+ * Parses NetworkPolicy objects of {@code networking.k8s.io/v1}. In files, selectors also support
+ * {@code names}, {@code subnets} and {@code hostGroups}. It rejects input that has no meaning;
+ * {@link PolicyValidator} finds the remaining mistakes.
  */
 public final class PolicyParser {
     private static final String INGRESS = "ingress";
@@ -258,28 +258,36 @@ public final class PolicyParser {
         return number;
     }
 
-    /** Parses a container selector, which may also match names and subnets. */
+    /** Parses a container selector, which may also match names, subnets and host groups. */
     Selector selector(PolicyField selector) {
-        selector.allowOnly("matchLabels", "matchExpressions", "names", "subnets");
+        selector.allowOnly("matchLabels", "matchExpressions", "names", "subnets", "hostGroups");
         return selector(
                 selector,
                 selector.list("names").map(this::name).toList(),
-                selector.list("subnets").map(this::prefix).toList());
+                selector.list("subnets").map(this::prefix).toList(),
+                selector.list("hostGroups").map(PolicyField::text).map(budget::share).toList());
     }
 
     Selector labels(PolicyField selector) {
         return selector(
-                selector.allowOnly("matchLabels", "matchExpressions"), List.of(), List.of());
+                selector.allowOnly("matchLabels", "matchExpressions"),
+                List.of(),
+                List.of(),
+                List.of());
     }
 
     private Selector selector(
-            PolicyField selector, List<Pattern> names, List<AddressPrefix> subnets) {
+            PolicyField selector,
+            List<Pattern> names,
+            List<AddressPrefix> subnets,
+            List<String> hostGroups) {
         return budget.share(
                 new Selector(
                         selector.find("matchLabels").map(this::matchLabels).orElse(Map.of()),
                         budget.share(selector.list("matchExpressions").map(this::term).toList()),
                         budget.share(names),
-                        budget.share(subnets)),
+                        budget.share(subnets),
+                        budget.share(hostGroups)),
                 RECORD_BYTES);
     }
 

@@ -213,6 +213,11 @@ final class PolicyValidator {
                 });
         empty(FAULTY, selector, "names", "which would select every container");
         empty(FAULTY, selector, "subnets", "which would select every container");
+        empty(FAULTY, selector, "hostGroups", "which would select every container");
+        selector.list("hostGroups")
+                .filter(group -> !NameSyntax.isHostGroup(group.text()))
+                .forEach(group ->
+                        problems.invalid(FAULTY, group, "one group: up to 63 of a-z, 0-9 and '-'"));
         selector.list("names")
                 .filter(name -> !NameSyntax.isContainerGlob(name.text()))
                 .forEach(name ->

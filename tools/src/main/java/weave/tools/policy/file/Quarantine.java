@@ -95,12 +95,14 @@ public final class Quarantine {
                 selector.names().stream()
                         .map(PolicyParser::globText)
                         .allMatch(NameSyntax::isContainerGlob);
+        boolean areGroupsSound = selector.hostGroups().stream().allMatch(NameSyntax::isHostGroup);
         Selector wide =
                 new Selector(
                         labels,
                         terms,
                         areNamesSound ? selector.names() : List.of(),
-                        selector.subnets());
+                        selector.subnets(),
+                        areGroupsSound ? selector.hostGroups() : List.of());
         return wide.equals(selector) ? selector : wide;
     }
 

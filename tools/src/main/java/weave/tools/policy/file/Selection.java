@@ -26,6 +26,7 @@ final class Selection {
 
     private final List<String> names;
     private final List<AddressPrefix> subnets;
+    private final List<String> hostGroups;
     private int size = 1;
 
     /** The states of one label that are permitted. */
@@ -78,7 +79,8 @@ final class Selection {
         this.isOfNodes = isOfNodes;
         this.names = selector.names().stream().map(PolicyParser::globText).toList();
         this.subnets = selector.subnets();
-        size += names.size() + subnets.size();
+        this.hostGroups = selector.hostGroups();
+        size += names.size() + subnets.size() + hostGroups.size();
         restrict("", selector);
     }
 
@@ -129,7 +131,8 @@ final class Selection {
                                         && label.getValue()
                                                 .contains(other.labels.get(label.getKey())))
                 && covers(names, other.names, Selection::coversName)
-                && covers(subnets, other.subnets, AddressPrefix::contains);
+                && covers(subnets, other.subnets, AddressPrefix::contains)
+                && covers(hostGroups, other.hostGroups, String::equals);
     }
 
     /** An empty list stands for everything. */

@@ -55,16 +55,20 @@ public final class YamlDecoder extends Reader {
     }
 
     public YamlDecoder(InputStream bytes) throws IOException {
+        in = characters(bytes);
+    }
+
+    /** The text as it was written, in whichever encoding. */
+    public static Reader characters(InputStream bytes) throws IOException {
         InputStream buffered = new BufferedInputStream(bytes);
         buffered.mark(Integer.BYTES);
         Charset charset = charset(HexFormat.of().formatHex(buffered.readNBytes(Integer.BYTES)));
         buffered.reset();
-        in =
-                new InputStreamReader(
-                        buffered,
-                        charset.newDecoder()
-                                .onMalformedInput(CodingErrorAction.REPLACE)
-                                .replaceWith(String.valueOf(MALFORMED)));
+        return new InputStreamReader(
+                buffered,
+                charset.newDecoder()
+                        .onMalformedInput(CodingErrorAction.REPLACE)
+                        .replaceWith(String.valueOf(MALFORMED)));
     }
 
     /** Detects it by the byte order mark, or by the zero bytes of a leading ASCII character. */

@@ -72,7 +72,8 @@ public final class ConnectionExplainer {
                                             destination,
                                             destinations.service(),
                                             port(port));
-                    byVerdict.putIfAbsent(one.verdict(), one);
+                    byVerdict.putIfAbsent(
+                            one.verdict(), GroupNotes.annotate(one, state, source, destination));
                 }
             }
         }
