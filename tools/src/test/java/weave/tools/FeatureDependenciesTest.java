@@ -36,7 +36,7 @@ class FeatureDependenciesTest {
                     Map.entry("bigtcp", Set.of("workload")),
                     Map.entry("mtu", Set.of("workload")),
                     Map.entry("routing", Set.of("workload")),
-                    Map.entry("policy", Set.of("datapath", "mesh", "workload")),
+                    Map.entry("policy", Set.of("datapath", "membership", "mesh", "workload")),
                     Map.entry("flows", Set.of("datapath", "mesh", "policy", "workload")),
                     Map.entry(
                             "kubernetes",

@@ -5,9 +5,12 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import weave.core.policy.NamespacePolicy;
+import weave.core.policy.Policies;
 import weave.core.policy.TieredPolicy;
+import weave.tools.cli.client.PolicyClient;
 import weave.tools.cli.command.CommandException;
 import weave.tools.cli.command.ExitStatus;
 import weave.tools.cli.command.Invocation;
@@ -20,6 +23,7 @@ import weave.tools.flows.policy.Observation;
 import weave.tools.flows.policy.Observation.Category;
 import weave.tools.flows.policy.PolicySuggestion;
 import weave.tools.mesh.hosts.KnownHosts;
+import weave.tools.policy.network.GroupsByHost;
 import weave.tools.support.Plural;
 import weave.tools.support.TerminalText;
 import weave.tools.support.http.BareHttp;
@@ -72,11 +76,18 @@ final class FlowPolicies {
     }
 
     int check(
-            Path file,
-            List<NamespacePolicy> policies,
-            List<TieredPolicy> tiered,
-            boolean isStrict) {
-        FlowReplay replay = new FlowReplay(observation, hosts, policies, tiered);
+            Path file, List<NamespacePolicy> policies, List<TieredPolicy> tiered, boolean isStrict)
+            throws IOException {
+        GroupsByHost groups = GroupsByHost.NONE;
+        if (!Policies.of(tiered, policies, Map.of()).hostGroups().isEmpty()) {
+            BareHttp.Reply reply = new PolicyClient(weave.address()).groups();
+            if (reply.isSuccess()) {
+                groups = GroupsByHost.fromJson(reply.body());
+            } else {
+                warn("incomplete: this daemon knows no host groups");
+            }
+        }
+        FlowReplay replay = new FlowReplay(observation, hosts, groups, policies, tiered);
         List<Flow> blocked = replay.blocked();
         List<Flow> portless = replay.blockedWithoutPorts();
         new FlowTable(out).print(Stream.concat(blocked.stream(), portless.stream()).toList());

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -23,10 +24,11 @@ import weave.tools.support.http.Response;
 /** {@code weave policy}. */
 @Command(
         name = "policy",
-        description = "Inspects, validates and suggests network policies.",
+        description = "Applies, inspects, validates and suggests network policies.",
         footer = {
             "",
             "Examples:",
+            "  weave policy apply policy.yaml",
             "  weave policy status",
             "  weave policy explain web db 5432",
             "  weave policy log",
@@ -36,21 +38,102 @@ import weave.tools.support.http.Response;
 final class PolicyCommand extends Subcommand {
     private static final String DATA = "data: ";
     private static final String NONE =
-            "no policies are enforced here: start weaved with --policy=<file>, or run this on a"
-                    + " host that has them";
+            "no policies are enforced here: start weaved with --policy=<file> or --network-policy,"
+                    + " or run this on a host that has them";
 
     /** Without a command of its own. */
     @Override
     public Integer call() {
-        throw usageError("want status, explain, log, check or suggest");
+        throw usageError("want apply, show, rollback, status, explain, log, check or suggest");
+    }
+
+    @Command(
+            name = "apply",
+            description = "Makes a file the network's policy. Run it on an administrator.",
+            footer = {
+                "",
+                "The file must pass weave policy check. Every member stores it, and those with",
+                "--network-policy enforce it.",
+                "",
+                "Examples:",
+                "  weave policy apply policy.yaml"
+            })
+    int apply(
+            @Parameters(
+                            paramLabel = "<file>",
+                            description = "YAML or JSON file with policy objects.")
+                    Path file)
+            throws IOException {
+        return new NetworkPolicies(weave, out()).apply(file);
+    }
+
+    @Command(
+            name = "show",
+            description = "Prints the network's policy, or an earlier version of it.",
+            footer = {
+                "",
+                "Examples:",
+                "  weave policy show >policy.yaml",
+                "  weave policy show --list",
+                "  weave policy show 3"
+            })
+    int show(
+            @Option(names = "--list", description = "List the versions that are kept.")
+                    boolean isList,
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "<version>",
+                            description = "The version's number. [the newest]")
+                    String version)
+            throws IOException {
+        if (isList && version != null) {
+            throw new ParameterException(spec.subcommands().get("show"), "--list takes no version");
+        }
+        NetworkPolicies network = new NetworkPolicies(weave, out());
+        return isList ? network.list() : network.show(number("show", version));
+    }
+
+    @Command(
+            name = "rollback",
+            description = "Applies an earlier version of the network's policy as a new one.",
+            footer = {"", "Examples:", "  weave policy rollback", "  weave policy rollback 3"})
+    int rollback(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "<version>",
+                            description = "A number from weave policy show --list. [the previous]")
+                    String version)
+            throws IOException {
+        return new NetworkPolicies(weave, out()).rollback(number("rollback", version));
+    }
+
+    private Optional<Long> number(String command, String version) {
+        if (version != null && !version.matches("[0-9]{1,18}")) {
+            throw new ParameterException(
+                    spec.subcommands().get(command),
+                    "<version>: want a number from weave policy show --list");
+        }
+        return Optional.ofNullable(version).map(Long::valueOf);
     }
 
     @Command(
             name = "status",
-            description = "Lists this host's containers and the policies that select each.",
+            description =
+                    "Lists the policies of this host's containers, and each member's version.",
             footer = {"", "Examples:", "  weave policy status"})
     int status() throws IOException {
-        return print(weave.client().policies());
+        BareHttp.Reply here = weave.client().policies();
+        boolean isOff = here.status() == Response.NOT_FOUND;
+        if (!isOff && weave.print(here) != ExitStatus.OK) {
+            return ExitStatus.FAILED;
+        }
+        out().flush();
+        Optional<BareHttp.Reply> members = new NetworkPolicies(weave, out()).members();
+        if (members.isEmpty()) {
+            return isOff ? print(here) : ExitStatus.OK;
+        }
+        out().print(isOff ? "" : "\n");
+        return weave.print(members.get());
     }
 
     @Command(

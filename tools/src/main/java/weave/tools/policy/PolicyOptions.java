@@ -7,6 +7,8 @@ import weave.tools.daemon.config.Arguments;
 import weave.tools.daemon.config.Environment;
 import weave.tools.daemon.config.FlagGroup;
 import weave.tools.daemon.config.NodeConfig;
+import weave.tools.daemon.config.UsageException;
+import weave.tools.policy.network.NetworkSource;
 import weave.tools.policy.report.OutsiderFindings;
 import weave.tools.policy.source.ResolverSettings;
 
@@ -17,6 +19,16 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
             paramLabel = "<file>",
             description = "Enforce the network policies in this file; reloaded on change.")
     String file;
+
+    @Option(
+            names = NetworkSource.FLAG,
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description =
+                    "Enforce the policy from weave policy apply, and attach nothing without it."
+                            + " Excludes --policy.")
+    boolean ofNetwork;
 
     @Option(
             names = "--expect-npc",
@@ -72,9 +84,21 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
         if (file != null && file.isBlank()) {
             throw Arguments.wrong("--policy", file, accepted);
         }
+        if (ofNetwork && file != null) {
+            throw new UsageException(
+                    NetworkSource.FLAG
+                            + ": cannot be combined with --policy, whose rules it would widen;"
+                            + " remove one of them");
+        }
+        if (ofNetwork && node.isKubernetesNode()) {
+            throw new UsageException(
+                    NetworkSource.FLAG
+                            + ": cannot be combined with --kubernetes; use --expect-npc");
+        }
         // Weave Net's scripts pass --expect-npc without --kubernetes.
         return new PolicySettings(
                 Arguments.path("--policy", file, accepted),
+                ofNetwork,
                 ofCluster && node.isKubernetesNode(),
                 SourceRules.parse(isStrict, exempt),
                 selectsPodsOnly,

@@ -111,8 +111,14 @@ final class PolicyPlan {
             }
         }
         PolicySource.Snapshot desired = PolicySource.Snapshot.merge(snapshots);
+        Set<String> groups =
+                sources.stream()
+                        .flatMap(one -> one.hostGroups().stream())
+                        .findFirst()
+                        .orElse(Set.of());
         occupants.forEach((port, occupant) ->
                 currentWorkload(occupant, byName)
+                        .map(one -> one.inGroups(Optional.of(groups)))
                         .ifPresentOrElse(
                                 one -> localByPort.put(port, one),
                                 () -> unknown.add(occupant.endpoint())));

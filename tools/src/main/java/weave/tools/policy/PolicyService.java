@@ -26,13 +26,12 @@ import weave.tools.daemon.report.Report;
 import weave.tools.datapath.EndpointService;
 import weave.tools.host.SwitchPorts;
 import weave.tools.mesh.hosts.KnownHosts;
-import weave.tools.policy.file.PolicyException;
 import weave.tools.policy.report.LearnedNames;
 import weave.tools.policy.report.PolicyReport;
 import weave.tools.policy.report.PolicyRoutes;
 import weave.tools.policy.report.PolicyState;
 import weave.tools.policy.report.PolicyStatus;
-import weave.tools.policy.source.FileSource;
+import weave.tools.policy.source.HostGroups;
 import weave.tools.policy.source.HostSource;
 import weave.tools.policy.source.InheritedPods;
 import weave.tools.policy.source.InheritedTables;
@@ -73,6 +72,7 @@ public final class PolicyService implements Service, WorkloadListener {
     private final WorkloadRegistry registry;
     private final Optional<PolicySource> cluster;
     private final Optional<InheritedPods> inherited;
+    private final List<PolicySource> sources;
     private volatile boolean hasBegun;
     private boolean isEnforcing;
 
@@ -85,6 +85,7 @@ public final class PolicyService implements Service, WorkloadListener {
             SourceRules rules,
             List<PolicySource> sources) {
         this.inherited = inherited;
+        this.sources = List.copyOf(sources);
         this.registry = registry;
         this.cluster = cluster;
         bridge = node.bridge();
@@ -125,6 +126,7 @@ public final class PolicyService implements Service, WorkloadListener {
     /**
      * Creates the service if policy is on; otherwise {@code endpoints} lifts the previous run's.
      *
+     * @param own the source of the file or of the network's policy, if either is enforced
      * @param clusterSource creates the source of the cluster's policies; called only if they are
      *     enforced
      * @param nodePods called only while pods that Weave Net attached are unidentified
@@ -132,28 +134,26 @@ public final class PolicyService implements Service, WorkloadListener {
      * @param addressSources supply the address ranges and the trusted resolvers
      * @param askPeers asks the other hosts for their workloads
      * @return empty if policy is off
-     * @throws HostException if the policy file is invalid, or the kernel too old
+     * @throws HostException if the kernel is too old
      */
     public static Optional<PolicyService> of(
             PolicySettings settings,
             NodeConfig node,
             EndpointService endpoints,
+            Optional<PolicySource> own,
             Supplier<PolicySource> clusterSource,
             InheritedPods.Lister nodePods,
             Supplier<List<PolicySource>> nodeSources,
             List<PolicySource> addressSources,
             Supplier<RemoteHosts> askPeers,
+            Supplier<HostGroups> groups,
             WorkloadRegistry registry,
             ControlLoop loop) {
         if (!settings.isOn()) {
             return Optional.empty();
         }
         List<PolicySource> all = new ArrayList<>();
-        try {
-            settings.file().map(FileSource::new).ifPresent(all::add);
-        } catch (PolicyException broken) {
-            throw new HostException("--policy: " + broken.getMessage(), broken);
-        }
+        own.ifPresent(all::add);
         Optional<PolicySource> cluster =
                 settings.ofCluster() ? Optional.of(clusterSource.get()) : Optional.empty();
         cluster.ifPresent(all::add);
@@ -170,7 +170,13 @@ public final class PolicyService implements Service, WorkloadListener {
         List<PolicySource> hosts = nodeSources.get();
         all.addAll(hosts);
         all.addAll(addressSources);
-        all.add(new MeshSource(registry, loop, cluster, memory(node, registry, peers, hosts)));
+        all.add(
+                new MeshSource(
+                        registry,
+                        loop,
+                        cluster,
+                        groups.get(),
+                        memory(node, registry, peers, hosts)));
         all.add(new HostSource(registry, cluster.isPresent()));
         PolicyService service =
                 new PolicyService(
@@ -203,6 +209,10 @@ public final class PolicyService implements Service, WorkloadListener {
                     throw new LinuxException(
                             "network policy has not started, see weave status", Errno.EAGAIN);
                 }
+                Optional<String> obstacle = attachObstacle();
+                if (obstacle.isPresent()) {
+                    throw new LinuxException("attach", Errno.EAGAIN, obstacle.get());
+                }
                 enforcer.guard(port);
                 ports.add(links, port, to, hairpin, who);
             }
@@ -212,6 +222,10 @@ public final class PolicyService implements Service, WorkloadListener {
                 return ports.isReady(port);
             }
         };
+    }
+
+    private Optional<String> attachObstacle() {
+        return sources.stream().flatMap(one -> one.attachObstacle().stream()).findFirst();
     }
 
     @Override
@@ -257,7 +271,7 @@ public final class PolicyService implements Service, WorkloadListener {
         while (!Thread.currentThread().isInterrupted()
                 && !hasAppliedPolicies()
                 && !PortGuards.unguarded(bridge).isEmpty()) {
-            if (System.nanoTime() - deadline > 0) {
+            if (System.nanoTime() - deadline > 0 || isWaitingForOperator()) {
                 LOG.log(Level.WARNING, "containers are blocked until the policies are known");
                 PortGuards.unguarded(bridge).forEach(enforcer::guard);
                 return;
@@ -266,9 +280,19 @@ public final class PolicyService implements Service, WorkloadListener {
         }
     }
 
+    /** The network's policy may arrive only after a command that needs the running daemon. */
+    private boolean isWaitingForOperator() {
+        return sources.stream().anyMatch(one -> !one.isReady() && one.attachObstacle().isPresent());
+    }
+
     /** Only a state that was compiled and written has a duration. */
     private boolean hasAppliedPolicies() {
         return control.state().applyNanos() > 0;
+    }
+
+    /** The source of the file or of the network's policy, if either is enforced. */
+    public Optional<PolicySource> ownSource() {
+        return Optional.of(sources.getFirst()).filter(first -> !cluster.equals(Optional.of(first)));
     }
 
     /** What is enforced now. Does not block. */
@@ -318,7 +342,10 @@ public final class PolicyService implements Service, WorkloadListener {
                 routes,
                 control::state,
                 learnedNames(),
-                () -> PolicyStatus.of(control.state(), control.trouble()) + displaced() + dropped(),
+                () ->
+                        PolicyStatus.of(control.state(), attachObstacle().or(control::trouble))
+                                + displaced()
+                                + dropped(),
                 drops.stream());
     }
 

@@ -49,8 +49,8 @@ public enum FlagSection {
     POLICY(
             "Network policy",
             """
-            --strict-sources --source-exempt --allow-egress-to-node --policy-resolvers
-            --policy-dns-grace --connection-table-size\
+            --network-policy --strict-sources --source-exempt --allow-egress-to-node
+            --policy-resolvers --policy-dns-grace --connection-table-size\
             """),
     DOCKER(
             "Docker",

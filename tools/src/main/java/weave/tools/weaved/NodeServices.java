@@ -75,8 +75,6 @@ import weave.tools.observe.trace.PlaceResolver;
 import weave.tools.observe.trace.ProbeService;
 import weave.tools.policy.PolicyOptions;
 import weave.tools.policy.PolicyService;
-import weave.tools.policy.PolicySettings;
-import weave.tools.policy.source.PolicySource;
 import weave.tools.routing.DirectRoutingService;
 import weave.tools.support.http.HttpAddress;
 import weave.tools.support.task.Scheduler;
@@ -188,7 +186,9 @@ final class NodeServices {
         services.require("endpoints", this::endpoints);
         var hosts = services.require("hosts", () -> hosts(ring));
         var policy =
-                services.require("policy", () -> hosts.flatMap(all -> policy(all, directory, dns)));
+                hosts.flatMap(all ->
+                        new PolicyServices(config, store, all, cluster, mesh, loop, workloads)
+                                .addTo(services, scheduler, programs(), directory, dns));
         var metadata =
                 services.add(
                         ClusterMetadataService.NAME,
@@ -373,6 +373,10 @@ final class NodeServices {
         return endpoints;
     }
 
+    private EndpointService programs() {
+        return host.datapath().orElseThrow().endpoints();
+    }
+
     private Optional<Ipv6Mapping> mapping(Cidr range) {
         return ipamSettings.flatMap(settings -> settings.ipv6().mapping(range));
     }
@@ -392,28 +396,6 @@ final class NodeServices {
                                 hasPolicy));
     }
 
-    private Optional<PolicyService> policy(
-            HostService hosts, Optional<DirectoryService> directory, Optional<DnsService> dns) {
-        PolicySources sources = new PolicySources(config, store, hosts, cluster);
-        Supplier<List<PolicySource>> nodes = () -> sources.nodes(config.showsCallers());
-        PolicySettings settings = config.of(PolicyOptions.class);
-        host.datapath().ifPresent(_ -> workloads.protectIdentities(settings.isOn(), store));
-        return host.datapath()
-                .map(NodeDatapath::endpoints)
-                .flatMap(programs ->
-                        PolicyService.of(
-                                settings,
-                                node,
-                                programs,
-                                () -> sources.cluster(workloads),
-                                sources::nodePods,
-                                nodes,
-                                sources.addresses(workloads, dns.map(DnsService::listeners)),
-                                () -> directory.orElseThrow().askPeers(mesh),
-                                workloads,
-                                loop));
-    }
-
     private Optional<ClusterMetadataService> metadata(
             ClusterPods pods, Optional<ServiceTranslation> translation) {
         boolean hasPolicy = config.of(PolicyOptions.class).ofCluster();
@@ -430,7 +412,7 @@ final class NodeServices {
         var directory = NetworkDirectory.of(mesh, workloads, hosts, metadata);
         var inputs =
                 new FlowService.Inputs(
-                        host.datapath().orElseThrow().endpoints(),
+                        programs(),
                         workloads,
                         directory,
                         policy,

@@ -7,6 +7,8 @@ import java.util.Optional;
 import weave.core.peer.PeerName;
 import weave.core.policy.Workload;
 import weave.gossip.ipam.Cidr;
+import weave.gossip.mesh.ControlLoop;
+import weave.gossip.mesh.MeshRouter;
 import weave.gossip.store.StateStore;
 import weave.tools.ipam.IpamOptions;
 import weave.tools.kubernetes.cluster.ClusterNodes;
@@ -18,6 +20,10 @@ import weave.tools.mesh.hosts.HostService;
 import weave.tools.policy.NodeEgressOptions;
 import weave.tools.policy.PolicyOptions;
 import weave.tools.policy.PolicySettings;
+import weave.tools.policy.file.PolicyException;
+import weave.tools.policy.network.EnforcedFile;
+import weave.tools.policy.network.NetworkSource;
+import weave.tools.policy.source.FileSource;
 import weave.tools.policy.source.HostBehaviour;
 import weave.tools.policy.source.NodePeers;
 import weave.tools.policy.source.NodeSource;
@@ -26,6 +32,7 @@ import weave.tools.policy.source.PolicySource;
 import weave.tools.policy.source.RangeSource;
 import weave.tools.policy.source.ResolverSource;
 import weave.tools.policy.source.Takeover;
+import weave.tools.support.HostException;
 import weave.tools.workload.addressing.DnsListeners;
 import weave.tools.workload.registry.WorkloadRegistry;
 
@@ -48,6 +55,25 @@ final class PolicySources {
         this.config = config;
         this.store = store;
         this.hosts = hosts;
+    }
+
+    /**
+     * The source of the {@code --policy} file or of the network's policy.
+     *
+     * @param mesh has not started yet
+     * @throws HostException if the file is invalid
+     */
+    Optional<PolicySource> own(MeshRouter mesh, ControlLoop loop) {
+        PolicySettings settings = config.of(PolicyOptions.class);
+        EnforcedFile enforced = new EnforcedFile(config.node().databasePrefix());
+        if (settings.ofNetwork()) {
+            return Optional.of(NetworkSource.of(mesh, enforced, loop));
+        }
+        try {
+            return settings.file().map(FileSource::new);
+        } catch (PolicyException broken) {
+            throw new HostException("--policy: " + broken.getMessage(), broken);
+        }
     }
 
     PolicySource cluster(WorkloadRegistry workloads) {

@@ -32,6 +32,7 @@ public final class ReadOnlyApi {
                     "/password",
                     "/policy",
                     "/policy/explain",
+                    "/policy/groups",
                     "/policy/hosts",
                     "/proxyaddrs",
                     "/ps",

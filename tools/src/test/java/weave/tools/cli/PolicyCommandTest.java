@@ -65,10 +65,11 @@ class PolicyCommandTest {
         assertEquals(0, run("policy", "status"));
         assertEquals(0, run("policy", "explain", "shop/web", "fd00::1", "udp/53"));
         assertEquals(0, run("policy", "explain", "a b", "c"));
-        assertEquals("body\nbody\nbody\n", out.toString());
+        assertEquals("body\n\nbody\nbody\nbody\n", out.toString());
         assertEquals(
                 List.of(
                         "GET /policy",
+                        "GET /policy/members",
                         "GET /policy/explain?from=shop%2Fweb&to=fd00%3A%3A1&port=udp%2F53",
                         "GET /policy/explain?from=a+b&to=c"),
                 asked);
@@ -87,8 +88,8 @@ class PolicyCommandTest {
         status = 404;
         assertEquals(1, run("policy", "log"));
         assertEquals(
-                "weave: no policies are enforced here: start weaved with --policy=<file>, or run"
-                        + " this on a host that has them\n",
+                "weave: no policies are enforced here: start weaved with --policy=<file> or"
+                        + " --network-policy, or run this on a host that has them\n",
                 err.toString());
     }
 
@@ -154,8 +155,8 @@ class PolicyCommandTest {
     void shouldWantToKnowWhat() {
         assertEquals(2, run("policy"));
         assertEquals(
-                "weave policy: want status, explain, log, check or suggest; see weave policy"
-                        + " --help\n",
+                "weave policy: want apply, show, rollback, status, explain, log, check or suggest;"
+                        + " see weave policy --help\n",
                 err.toString());
     }
 }

@@ -44,6 +44,15 @@ class PolicyArgumentsTest {
         assertTrue(rules.exempts(Texts.workload("default", "vnet0", "10.32.0.1")));
     }
 
+    @Test
+    void shouldRefuseTheNetworksPolicyWhenAFileIsGivenToo() {
+        assertTrue(read("--network-policy").isOn());
+        assertTrue(read("--network-policy=false", "--policy=/p").file().isPresent());
+        UsageException refused =
+                assertThrows(UsageException.class, () -> read("--network-policy", "--policy=/p"));
+        assertTrue(refused.getMessage().contains("cannot be combined with --policy"));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -23,6 +23,7 @@ import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.policy.ReplayedPolicies.Assumption;
 import weave.tools.mesh.hosts.KnownHosts;
 import weave.tools.policy.file.PolicyNamespaces;
+import weave.tools.policy.network.GroupsByHost;
 import weave.tools.policy.source.NodeSource;
 
 /** Evaluates observed flows as the hosts would if they enforced only the given policies. */
@@ -32,6 +33,7 @@ public final class FlowReplay {
     private final Observation observation;
     private final Inventory inventory;
     private final KnownHosts hosts;
+    private final GroupsByHost groups;
     private final Network network;
     private final ReplayedPolicies policies;
 
@@ -52,11 +54,13 @@ public final class FlowReplay {
     public FlowReplay(
             Observation observation,
             KnownHosts hosts,
+            GroupsByHost groups,
             List<NamespacePolicy> policies,
             List<TieredPolicy> tiered) {
         this.observation = observation;
         this.inventory = observation.inventory();
         this.hosts = hosts;
+        this.groups = groups;
         // Without workloads: addresses are reused, so each flow names its own.
         this.network =
                 new Network(
@@ -166,7 +170,7 @@ public final class FlowReplay {
                                     outcome(flow, subject, direction, end, remote),
                                     BinaryOperator.minBy(BY_RESULT)));
         }
-        Workload workload = inventory.workload(subject);
+        Workload workload = workload(subject);
         return workload.addresses().stream()
                 .map(AddressPrefix::isIpv4)
                 .filter(byFamily::containsKey)
@@ -192,7 +196,7 @@ public final class FlowReplay {
         Remote named = isNamed ? remote.named(List.of(flow.domain())) : remote;
         Function<Assumption, Judgement> judge =
                 assumption -> {
-                    Side side = policies.side(assumption, inventory.workload(subject), direction);
+                    Side side = policies.side(assumption, workload(subject), direction);
                     return isEgress && isExempt(subject, end)
                             ? side.judgeAtOwnNode(named, Observation.ports(flow))
                             : side.judge(named, Observation.ports(flow));
@@ -244,11 +248,15 @@ public final class FlowReplay {
                 flow.domain());
     }
 
+    private Workload workload(FlowEnd container) {
+        return inventory.workload(container).inGroups(groups.groupsOf(container.host()));
+    }
+
     private Stream<Remote> remotes(FlowEnd end) {
         if (!end.isContainer()) {
             return Inventory.addresses(end).stream().map(network::remote);
         }
-        Workload container = inventory.workload(end);
+        Workload container = workload(end);
         return container.addresses().stream()
                 .map(address -> new Remote(address, Optional.of(container)));
     }

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -81,14 +80,7 @@ public final class FileSource implements PolicySource {
     }
 
     private void adopt(LoadedPolicies loaded) {
-        snapshot =
-                new Snapshot(
-                        loaded.policies(),
-                        Map.of(),
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        loaded.tiered());
+        snapshot = Snapshot.of(loaded);
         findings = loaded.findings();
         trouble = null;
         isLoaded = true;

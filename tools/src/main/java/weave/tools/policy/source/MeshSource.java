@@ -2,6 +2,7 @@ package weave.tools.policy.source;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ public final class MeshSource implements PolicySource {
     private final Supplier<List<Node>> nodes;
     private final SavedWorkloads file;
     private final RemoteHosts peers;
+    private final HostGroups groups;
 
     // Guarded by this.
     private final RetainedWorkloads retention;
@@ -74,7 +76,9 @@ public final class MeshSource implements PolicySource {
             WorkloadRegistry registry,
             ControlLoop loop,
             Optional<PolicySource> cluster,
+            HostGroups groups,
             Memory memory) {
+        this.groups = groups;
         this.registry = registry;
         this.loop = loop;
         this.cluster = cluster;
@@ -105,8 +109,17 @@ public final class MeshSource implements PolicySource {
                 });
         loop.execute(() -> {
             peers.onRevocation(() -> update(changed));
-            update(changed);
+            groups.onChange(() -> regroup(changed));
+            regroup(changed);
         });
+    }
+
+    private void regroup(Runnable changed) {
+        update(changed);
+        synchronized (this) {
+            publish(registry.snapshot().gossiped());
+        }
+        changed.run();
     }
 
     private void update(Runnable changed) {
@@ -142,7 +155,7 @@ public final class MeshSource implements PolicySource {
     private void publish(List<weave.tools.workload.registry.Workload> announced) {
         List<weave.tools.workload.registry.Workload> retained = retention.retained();
         registry.setRetained(retained);
-        known = new Known(workloads(announced), workloads(retained));
+        known = new Known(withoutDisputedGroups(workloads(announced)), workloads(retained));
     }
 
     private List<Workload> workloads(List<weave.tools.workload.registry.Workload> remote) {
@@ -150,6 +163,25 @@ public final class MeshSource implements PolicySource {
                 .filter(one -> cluster.isEmpty() || !one.isPod())
                 .map(one -> workload(one).asOutsider(cluster.isPresent()))
                 .distinct()
+                .toList();
+    }
+
+    /** An address that hosts of different groups announce may be any of theirs. */
+    private static List<Workload> withoutDisputedGroups(List<Workload> all) {
+        Map<AddressPrefix, Optional<Set<String>>> agreed = new HashMap<>();
+        for (Workload one : all) {
+            for (AddressPrefix address : one.addresses()) {
+                agreed.merge(
+                        address,
+                        one.hostGroups(),
+                        (first, second) -> first.equals(second) ? first : Optional.empty());
+            }
+        }
+        return all.stream()
+                .map(one ->
+                        one.addresses().stream().map(agreed::get).allMatch(Optional::isPresent)
+                                ? one
+                                : one.inGroups(Optional.empty()))
                 .toList();
     }
 
@@ -180,13 +212,20 @@ public final class MeshSource implements PolicySource {
         }
     }
 
-    private static Workload workload(weave.tools.workload.registry.Workload remote) {
+    private Workload workload(weave.tools.workload.registry.Workload remote) {
         return new Workload(
                 remote.isPod() ? remote.namespace() : PolicyNamespaces.DEFAULT,
                 HostSource.nameOr(remote.name(), remote.id()),
                 remote.labels(),
                 LocalEndpoint.prefixes(remote.addresses()),
-                List.of());
+                List.of(),
+                false,
+                remote.host().flatMap(groups::of));
+    }
+
+    @Override
+    public Optional<Set<String>> hostGroups() {
+        return Optional.of(groups.own());
     }
 
     @Override

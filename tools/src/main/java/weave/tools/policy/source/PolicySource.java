@@ -16,6 +16,7 @@ import weave.core.policy.Service;
 import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.policy.file.LoadedPolicies;
 import weave.tools.support.task.Scheduler;
 
 /**
@@ -69,6 +70,12 @@ public interface PolicySource extends AutoCloseable {
 
         public static final Snapshot EMPTY = new Snapshot(List.of(), Map.of(), List.of());
 
+        /** The policies of a file. */
+        public static Snapshot of(LoadedPolicies file) {
+            return new Snapshot(
+                    file.policies(), Map.of(), List.of(), List.of(), List.of(), file.tiered());
+        }
+
         /** Combines the snapshots of several sources. */
         public static Snapshot merge(List<Snapshot> all) {
             Map<String, Map<String, String>> namespaces = new HashMap<>();
@@ -118,6 +125,16 @@ public interface PolicySource extends AutoCloseable {
 
     /** This host's settings, if the source describes this host. */
     default Optional<HostBehaviour> hostBehaviour() {
+        return Optional.empty();
+    }
+
+    /** This host's groups, if the source knows them. The first source that does counts. */
+    default Optional<Set<String>> hostGroups() {
+        return Optional.empty();
+    }
+
+    /** Why no container may be attached now, in one line; empty if one may. Does not block. */
+    default Optional<String> attachObstacle() {
         return Optional.empty();
     }
 

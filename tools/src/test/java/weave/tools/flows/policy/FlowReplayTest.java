@@ -45,6 +45,16 @@ class FlowReplayTest {
     }
 
     @Test
+    void shouldUseTheGroupsOfTheRecordedHostWhenARuleNamesOne() throws IOException {
+        FlowEnd client = mesh.pod("shop/client", "app=client");
+        mesh.call(client, web, 1);
+        String rules = "egress: [{}]\n  ingress: [{from: [{podSelector: {hostGroups: [a]}}]}]";
+        assertEquals(List.of(1), blocked(rules));
+        mesh.putInGroup(client.host(), "a");
+        assertEquals(List.of(), blocked(rules));
+    }
+
+    @Test
     void shouldMatchABridgeAddressWhenTheBlockHasItsNode() throws IOException {
         FlowEnd client = mesh.pod("front/client", "app=client");
         mesh.call(TWO, web, 1);

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.policy.NamespacePolicy;
@@ -21,6 +22,7 @@ import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowReport;
 import weave.tools.mesh.hosts.KnownHosts;
 import weave.tools.policy.file.PolicyCheck;
+import weave.tools.policy.network.GroupsByHost;
 
 /** Builds flow reports. Containers run on the host {@code one}. */
 public final class ReportFixture {
@@ -35,6 +37,7 @@ public final class ReportFixture {
     static final FlowEnd TWO = FlowEnd.of(FlowEnd.Kind.HOST, "two", List.of("10.40.0.2"));
     private static final long END = 300_000;
 
+    private GroupsByHost groups = GroupsByHost.NONE;
     final List<Flow> flows = new ArrayList<>();
     final List<FlowEnd> running = new ArrayList<>();
     final List<FlowReport.Gap> gaps = new ArrayList<>();
@@ -43,6 +46,10 @@ public final class ReportFixture {
     private int count;
 
     /** Adds a replica of {@code namespace/workload}, with labels as {@code key=value}. */
+    void putInGroup(String host, String group) {
+        groups = new GroupsByHost(Map.of(host, Set.of(group)));
+    }
+
     public FlowEnd pod(String workload, String... labels) {
         return add(FlowEnd.Kind.POD, workload, labels);
     }
@@ -161,6 +168,7 @@ public final class ReportFixture {
         // A named port is always a warning in a file.
         problems.removeIf(line -> line.contains("\"http\""));
         assertEquals(List.of(), problems, yaml);
-        return new FlowReplay(new Observation(report(2), ""), hosts, policies, check.tiered());
+        return new FlowReplay(
+                new Observation(report(2), ""), hosts, groups, policies, check.tiered());
     }
 }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import weave.core.peer.PeerName;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.Direction;
 import weave.core.policy.NamespacePolicy;
@@ -49,6 +50,7 @@ class MeshSourceTest {
 
     private final VirtualLoop loop = new VirtualLoop();
     private final List<MeshSource> started = new ArrayList<>();
+    private final HostGroups groups = new HostGroups();
     private final List<Node> nodes = new ArrayList<>();
     private final long startMillis = System.currentTimeMillis();
     private FakeGossip gossip = new FakeGossip();
@@ -78,7 +80,7 @@ class MeshSourceTest {
 
     private MeshSource source(FakeGossip mesh, Optional<PolicySource> cluster) {
         var memory = new MeshSource.Memory(file(), file().read(), mesh, () -> nodes);
-        started.add(new MeshSource(mesh.registry(), loop, cluster, memory));
+        started.add(new MeshSource(mesh.registry(), loop, cluster, groups, memory));
         return started.getLast();
     }
 
@@ -92,6 +94,33 @@ class MeshSourceTest {
         source.begin(TestScheduler.SHARED, () -> changes++);
         loop.runSeconds(0.1);
         return first;
+    }
+
+    @Test
+    void shouldFollowAHostsGroupsWhenTheyArriveLateOrEnd() {
+        announce("c1", "web", "10.32.0.1");
+        assertEquals(List.of(Optional.empty()), hostGroups());
+        int before = changes;
+        groups.set(Set.of(), Map.of(new PeerName(2), Set.of("web")));
+        assertTrue(changes > before);
+        assertEquals(List.of(Optional.of(Set.of("web"))), hostGroups());
+        restartAfter(5);
+        assertEquals(List.of(Optional.of(Set.of("web"))), hostGroups());
+        groups.set(Set.of(), Map.of());
+        assertEquals(List.of(Optional.empty()), hostGroups());
+    }
+
+    @Test
+    void shouldKnowNoGroupsWhenHostsOfDifferentOnesAnnounceAnAddress() {
+        groups.set(Set.of(), Map.of(new PeerName(2), Set.of("web"), new PeerName(3), Set.of()));
+        announce("c1", "web", "10.32.0.1");
+        gossip.announceFrom(new PeerName(3), "c2", "", "web", Map.of(), "10.32.0.1");
+        loop.runSeconds(0.1);
+        assertEquals(List.of(Optional.empty(), Optional.empty()), hostGroups());
+    }
+
+    private List<Optional<Set<String>>> hostGroups() {
+        return source.snapshot().workloads().stream().map(Workload::hostGroups).toList();
     }
 
     @Test
@@ -262,6 +291,7 @@ class MeshSourceTest {
 
     @Test
     void shouldKnowContainersByWhatTheirDaemonsTell() {
+        groups.set(Set.of(), Map.of(new PeerName(2), Set.of()));
         String id = "0123456789abcdef".repeat(4);
         gossip.announce(id, "shop", "", Map.of("a", "b"), "10.32.0.1", "fd00::1");
         gossip.announce("c2", "", "db", Map.of());

@@ -30,9 +30,19 @@ public final class FakeGossip implements RemoteHosts {
 
     public void announce(
             String id, String namespace, String name, Map<String, String> labels, String... ips) {
+        announceFrom(new PeerName(2), id, namespace, name, labels, ips);
+    }
+
+    public void announceFrom(
+            PeerName peer,
+            String id,
+            String namespace,
+            String name,
+            Map<String, String> labels,
+            String... ips) {
         List<Cidr> addresses = Stream.of(ips).map(InetAddress::ofLiteral).map(Cidr::ofOne).toList();
         List<Interface> interfaces = List.of(new Interface(Source.GOSSIP, 0, 0, addresses));
-        Optional<PeerName> host = Optional.of(new PeerName(2));
+        Optional<PeerName> host = Optional.of(peer);
         announced.put(
                 id, new Workload(id, host, namespace, name, labels, interfaces, Optional.empty()));
         publish();
