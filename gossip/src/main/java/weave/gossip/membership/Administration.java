@@ -62,6 +62,11 @@ public final class Administration {
         return !roster().termsOf(own.publicKey()).isEmpty();
     }
 
+    /** Refuses on any other host, and names the administrators. */
+    public void requireAdministrator() throws MembershipException {
+        term();
+    }
+
     /**
      * @param random draws the token's id; its secret follows from this host's key
      */

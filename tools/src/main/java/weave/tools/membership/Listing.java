@@ -60,7 +60,7 @@ public final class Listing {
     }
 
     /** Aligns rows of equal length. */
-    static String table(List<List<String>> rows) {
+    public static String table(List<List<String>> rows) {
         int[] widths = new int[rows.getFirst().size()];
         for (List<String> row : rows) {
             for (int i = 0; i < widths.length; i++) {

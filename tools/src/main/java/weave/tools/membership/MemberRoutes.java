@@ -140,7 +140,8 @@ record MemberRoutes(
         }
         notes.addAll(waysBack(own));
         notes.addAll(isolation(own));
-        if (own.roster().holderOf(member.name()).isEmpty() && member.status() != Member.Status.LEFT) {
+        if (own.roster().holderOf(member.name()).isEmpty()
+                && member.status() != Member.Status.LEFT) {
             notes.add(
                     "its container addresses stay reserved; when its containers have stopped, run"
                             + " `weave rmpeer %s` on one administrator".formatted(member.name()));

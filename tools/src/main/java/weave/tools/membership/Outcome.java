@@ -11,16 +11,17 @@ import weave.tools.support.http.Response;
 import weave.tools.support.task.Failures;
 
 /**
- * The response to a change of the membership log.
+ * The response to a command that may change the membership log or a signed document.
  *
  * @param text the result, for standard output
  * @param notes lines for standard error
  * @param isStored whether the change is on disk; it is in effect either way
  */
 @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
-record Outcome(String text, List<String> notes, boolean isStored) {
-    /** Responds once the log has been written, or could not be. */
-    static CompletableFuture<Response> onceSaved(Membership own, String text, List<String> notes) {
+public record Outcome(String text, List<String> notes, boolean isStored) {
+    /** Responds once the change has been written, or could not be. */
+    public static CompletableFuture<Response> onceSaved(
+            Membership own, String text, List<String> notes) {
         return own.saved()
                 .handle((_, failure) ->
                         failure == null
@@ -37,7 +38,7 @@ record Outcome(String text, List<String> notes, boolean isStored) {
         return Stream.concat(notes.stream(), Stream.of(line)).toList();
     }
 
-    Response response() {
+    public Response response() {
         return Response.json(ReportJson.renderValue(this));
     }
 }

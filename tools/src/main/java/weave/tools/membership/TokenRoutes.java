@@ -135,7 +135,24 @@ record TokenRoutes(
                 .formatted(own.identity().network().abbreviated());
     }
 
-    private CompletionStage<Response> issue(
+    /** A host that joins is refused while the log is unwritable, so no token is issued then. */
+    private static CompletionStage<Response> issue(
+            Membership own, TokenTerms terms, List<String> firstNotes, boolean isReplacing) {
+        MemberRoutes.change(own.administration()::requireAdministrator);
+        return stored(own.saveAgain())
+                .thenApply(_ -> sign(own, terms, firstNotes, isReplacing))
+                .thenCompose(outcome -> stored(own.saved()).thenApply(_ -> outcome.response()));
+    }
+
+    private static CompletableFuture<Void> stored(CompletableFuture<Void> save) {
+        return save.exceptionally(failure -> {
+            throw new RefusalException(
+                    Response.SERVICE_UNAVAILABLE,
+                    Failures.cause(failure).getMessage() + "; repair that, and repeat the command");
+        });
+    }
+
+    private static Outcome sign(
             Membership own, TokenTerms terms, List<String> firstNotes, boolean isReplacing) {
         JoinToken token;
         try {
@@ -160,15 +177,7 @@ record TokenRoutes(
                                 "its hosts lose their membership and addresses after an absence of "
                                         + Listing.rough(time)));
         String command = isReplacing ? "weave join --replace " : "weave join ";
-        // A host that joins is refused while the log is unwritable, so the token is withheld.
-        return own.saved()
-                .handle((_, failure) ->
-                        failure == null
-                                ? new Outcome(command + token.reveal(), notes, true).response()
-                                : Response.refusal(
-                                        Response.SERVICE_UNAVAILABLE,
-                                        Failures.cause(failure).getMessage()
-                                                + "; repair that, and repeat the command"));
+        return new Outcome(command + token.reveal(), notes, true);
     }
 
     CompletionStage<Response> list(Request request) {

@@ -1,5 +1,6 @@
 package weave.tools.weaved;
 
+import weave.tools.policy.network.EnforcedFile;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -57,6 +58,8 @@ public final class HostReset {
                     "workloads",
                     "workloads.new",
                     ClusterSafeguardsCache.FILE,
+                    EnforcedFile.NAME,
+                    EnforcedFile.NAME + ".new",
                     LEFT,
                     StartRefusal.FILE,
                     RootSocket.FILE,

@@ -224,7 +224,9 @@ class MembersIT {
         assertFound("in effect .* but is not stored here: cannot write", revoked.stderr());
         hosts.get(1).awaitLog("\\(three\\) was revoked by one", Host.SOON);
         awaitStatus(one, "MembershipLogUnwritable \\(fail\\)");
+        String records = one.weave("members", "--records").orFail();
         assertRefused("cannot write", one.weave("invite"));
+        assertEquals(records, one.weave("members", "--records").orFail());
 
         Files.delete(obstacle);
         one.weave("revoke", "three").orFail();

@@ -199,8 +199,8 @@ public final class Reasons {
     // See docs/operating/members.md and docs/security.md.
 
     /**
-     * Fail: this host is revoked or has expired, its certificate is void, its peer name taken, or {@code weave join}
-     * unfinished.
+     * Fail: this host is revoked or has expired, its certificate is void, its peer name taken, or
+     * {@code weave join} unfinished.
      */
     public static final String MEMBERSHIP_ENDED = "MembershipEnded";
 

@@ -29,6 +29,9 @@ import weave.tools.support.FileTrouble;
  * </pre>
  */
 public final class EnforcedFile {
+    /** After {@code --db-prefix}. */
+    public static final String NAME = "policy.enforced";
+
     private static final Logger LOG = System.getLogger("weaved.policy");
     private static final int FORMAT = 1;
 
@@ -40,7 +43,7 @@ public final class EnforcedFile {
     record Entry(Set<String> groups, SignedDocument document) {}
 
     public EnforcedFile(String databasePrefix) {
-        path = Path.of(databasePrefix + "policy.enforced");
+        path = Path.of(databasePrefix + NAME);
     }
 
     public Path path() {

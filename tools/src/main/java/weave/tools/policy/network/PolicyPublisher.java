@@ -21,6 +21,7 @@ import weave.gossip.membership.SignedDocument;
 import weave.gossip.mesh.MeshRouter;
 import weave.tools.membership.EnrolmentChecks;
 import weave.tools.membership.Listing;
+import weave.tools.membership.Outcome;
 import weave.tools.policy.file.LoadedPolicies;
 import weave.tools.policy.file.PolicyException;
 import weave.tools.policy.network.HostPolicy.Stamp;
@@ -29,7 +30,6 @@ import weave.tools.policy.network.PolicyHistory.Version;
 import weave.tools.support.http.RefusalException;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
-import weave.tools.support.task.Failures;
 
 /**
  * Serves {@code weave policy apply} and {@code rollback}. Every check precedes the signature.
@@ -111,14 +111,10 @@ record PolicyPublisher(MeshRouter mesh, MemberPolicies members, Executor loop, E
 
     private Membership requireAuthority() {
         Membership own = EnrolmentChecks.membership(mesh);
-        if (!own.administration().isAdministrator()) {
-            List<String> administrators =
-                    own.roster().administrators().stream()
-                            .map(it -> own.renamed(it).nickName())
-                            .toList();
-            throw EnrolmentChecks.conflict(
-                    "this host is not an administrator; run the command on "
-                            + (administrators.isEmpty() ? "one" : Listing.some(administrators)));
+        try {
+            own.administration().requireAdministrator();
+        } catch (MembershipException e) {
+            throw EnrolmentChecks.conflict(e.getMessage());
         }
         EnrolmentChecks.requireUpgraded(mesh, "the network's policy");
         return own;
@@ -158,7 +154,7 @@ record PolicyPublisher(MeshRouter mesh, MemberPolicies members, Executor loop, E
                 && earlier.getFirst().text().equals(choice.text())
                 && above <= current.version()
                 && policies(rows).noneMatch(HostPolicy::isInvalid)) {
-            return onceSaved(
+            return Outcome.onceSaved(
                     own, "Version " + current.version() + " has this content already", notes);
         }
         try {
@@ -172,7 +168,7 @@ record PolicyPublisher(MeshRouter mesh, MemberPolicies members, Executor loop, E
         }
         String text = "Applied " + PolicyHistory.name(signed.version()) + choice.origin();
         LOG.log(Level.INFO, text);
-        return onceSaved(own, text, notes);
+        return Outcome.onceSaved(own, text, notes);
     }
 
     /** An unreadable version must not prevent its replacement. */
@@ -209,20 +205,5 @@ record PolicyPublisher(MeshRouter mesh, MemberPolicies members, Executor loop, E
                             .formatted(NetworkSource.FLAG, Listing.some(idle)));
         }
         return notes;
-    }
-
-    private static CompletionStage<Response> onceSaved(
-            Membership own, String text, List<String> notes) {
-        return own.saved()
-                .handle((_, failure) -> {
-                    if (failure != null) {
-                        notes.add(
-                                "the policy is in effect and goes to the connected members, but is"
-                                        + " not stored here: "
-                                        + Failures.cause(failure).getMessage()
-                                        + "; weaved keeps trying, so do not restart it yet");
-                    }
-                    return VersionRoutes.outcome(text, notes, failure == null);
-                });
     }
 }

@@ -4,11 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import weave.tools.membership.Listing;
 import weave.tools.policy.network.HostPolicy.Stamp;
 import weave.tools.policy.network.MemberPolicies.Row;
-import weave.tools.support.TerminalText;
 
 /** The members' part of {@code weave policy status}. */
 final class StatusTable {
@@ -38,14 +36,7 @@ final class StatusTable {
         List<List<String>> cells = new ArrayList<>();
         cells.add(List.of("HOST", "STORED", "ENFORCED", "STATUS"));
         rows.forEach(row -> cells.add(cells(row)));
-        String format =
-                IntStream.range(0, 3)
-                        .map(i -> cells.stream().mapToInt(it -> it.get(i).length()).max().orElse(1))
-                        .mapToObj(width -> "%-" + width + "s  ")
-                        .collect(Collectors.joining("", "", "%s"));
-        return cells.stream()
-                .map(row -> TerminalText.oneLine(format.formatted(row.toArray())) + "\n")
-                .collect(Collectors.joining());
+        return Listing.table(cells);
     }
 
     private List<String> cells(Row row) {

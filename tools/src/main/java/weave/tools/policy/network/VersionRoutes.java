@@ -1,8 +1,5 @@
 package weave.tools.policy.network;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -17,6 +14,7 @@ import weave.gossip.membership.Membership;
 import weave.gossip.membership.SignedDocument;
 import weave.gossip.mesh.MeshRouter;
 import weave.tools.membership.EnrolmentChecks;
+import weave.tools.membership.Outcome;
 import weave.tools.policy.file.PolicyDigest;
 import weave.tools.policy.file.PolicyException;
 import weave.tools.policy.network.HostPolicy.Stamp;
@@ -105,15 +103,8 @@ final class VersionRoutes {
                         : List.of(
                                 "warning: the network has no valid policy; this is from the invalid"
                                         + " version that this host enforces, so check it");
-        return CompletableFuture.completedStage(outcome(text.apply(history(shown)), notes, true));
-    }
-
-    /** A response in the form of the commands that change the membership. */
-    static Response outcome(String text, List<String> notes, boolean isStored) {
-        ObjectNode body = JsonNodeFactory.instance.objectNode();
-        ArrayNode lines = body.put("Text", text).put("IsStored", isStored).putArray("Notes");
-        notes.forEach(lines::add);
-        return Response.json(body.toString());
+        return CompletableFuture.completedStage(
+                new Outcome(text.apply(history(shown)), notes, true).response());
     }
 
     private static Instant time(Instant exact) {
