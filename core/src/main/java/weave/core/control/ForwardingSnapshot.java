@@ -1,5 +1,6 @@
 package weave.core.control;
 
+import java.util.BitSet;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -15,6 +16,7 @@ public final class ForwardingSnapshot {
     public static final int NO_SHORT_ID = -1;
 
     private static final long UNKNOWN = -1;
+    private static final long EXCLUDED = -2;
     private static final long[] NOBODY = {};
 
     private final long version;
@@ -23,6 +25,7 @@ public final class ForwardingSnapshot {
     private final Long2ObjectHashMap<long[]> broadcasts;
     private final Long2LongHashMap shortIds;
     private final Long2LongHashMap principals;
+    private final BitSet revokedShortIds;
 
     private ForwardingSnapshot(Builder builder) {
         version = builder.version;
@@ -31,6 +34,7 @@ public final class ForwardingSnapshot {
         broadcasts = builder.broadcasts;
         shortIds = builder.shortIds;
         principals = builder.principals;
+        revokedShortIds = builder.revokedShortIds;
     }
 
     /** The snapshot of a router that knows no other peer. */
@@ -53,10 +57,15 @@ public final class ForwardingSnapshot {
         return peer == self || nextHops.containsKey(peer);
     }
 
+    /** Whether {@code peer} is known and not {@link Builder#exclude excluded}. */
+    public boolean admits(long peer) {
+        return peer == self || nextHops.get(peer) >= NONE;
+    }
+
     /** The neighbour that frames for {@code peer} go to; {@link #NONE} without a route. */
     public long nextHop(long peer) {
         long hop = nextHops.get(peer);
-        return hop == UNKNOWN ? NONE : hop;
+        return hop < NONE ? NONE : hop;
     }
 
     /**
@@ -79,6 +88,14 @@ public final class ForwardingSnapshot {
         return peer == UNKNOWN ? NONE : peer;
     }
 
+    /**
+     * The short ids of revoked peers, whose entries a kernel datapath ends without a grace period.
+     * Borrowed: not to be modified.
+     */
+    public BitSet revokedShortIds() {
+        return revokedShortIds;
+    }
+
     /** Builds one snapshot; used once. */
     public static final class Builder {
         private final long version;
@@ -87,6 +104,7 @@ public final class ForwardingSnapshot {
         private final Long2ObjectHashMap<long[]> broadcasts = new Long2ObjectHashMap<>();
         private final Long2LongHashMap shortIds = new Long2LongHashMap(UNKNOWN);
         private final Long2LongHashMap principals = new Long2LongHashMap(UNKNOWN);
+        private final BitSet revokedShortIds = new BitSet();
 
         public Builder(long version, long self) {
             this.version = version;
@@ -118,6 +136,21 @@ public final class ForwardingSnapshot {
             if (principal) {
                 principals.put(shortId, peer);
             }
+            return this;
+        }
+
+        /**
+         * Adds a peer whose frames are dropped, in both directions. Its MAC addresses stay known,
+         * because frames to unknown ones are flooded, and a relay would pass them on to it.
+         */
+        public Builder exclude(long peer) {
+            nextHops.put(peer, EXCLUDED);
+            return this;
+        }
+
+        /** Adds the short id of a revoked peer. It has no principal. */
+        public Builder revokeShortId(int shortId) {
+            revokedShortIds.set(shortId);
             return this;
         }
 

@@ -57,7 +57,7 @@ public final class Forwarder {
         if (sourcePeer == snapshot.self()) {
             return Verdict.of(Verdict.DROP_LOOPED);
         }
-        if (!snapshot.knows(sourcePeer) || !snapshot.knows(destinationPeer)) {
+        if (!snapshot.admits(sourcePeer) || !snapshot.admits(destinationPeer)) {
             return Verdict.of(Verdict.DROP_UNKNOWN_PEER);
         }
         if (destinationPeer != snapshot.self()) {

@@ -10,6 +10,7 @@ class ForwarderTest {
     private static final long PEER = 0xB;
     private static final long UNREACHABLE = 0xC;
     private static final long STRANGER = 0xD;
+    private static final long EXCLUDED = 0xE;
     private static final long MAC = 0x02_0000_0000_01L;
     private static final long NONE = ForwardingSnapshot.NONE;
 
@@ -17,6 +18,7 @@ class ForwarderTest {
             new ForwardingSnapshot.Builder(1, SELF)
                     .route(PEER, PEER)
                     .route(UNREACHABLE, NONE)
+                    .exclude(EXCLUDED)
                     .build();
 
     @Test
@@ -73,6 +75,19 @@ class ForwarderTest {
     void shouldDropWhatNamesAnUnknownPeer() {
         assertKind(Verdict.DROP_UNKNOWN_PEER, received(STRANGER, SELF, true));
         assertKind(Verdict.DROP_UNKNOWN_PEER, received(PEER, STRANGER, true));
+    }
+
+    @Test
+    void shouldDropARelayedFrameWhenEitherEndIsExcluded() {
+        assertKind(Verdict.DROP_UNKNOWN_PEER, received(EXCLUDED, SELF, true));
+        assertKind(Verdict.DROP_UNKNOWN_PEER, received(EXCLUDED, PEER, false));
+        assertKind(Verdict.DROP_UNKNOWN_PEER, received(PEER, EXCLUDED, false));
+    }
+
+    @Test
+    void shouldNeitherFloodNorRouteWhenTheAddressLivesAtAnExcludedPeer() {
+        assertKind(Verdict.UNICAST, captured(NONE, MAC, false, EXCLUDED));
+        assertEquals(NONE, snapshot.nextHop(EXCLUDED));
     }
 
     @Test
