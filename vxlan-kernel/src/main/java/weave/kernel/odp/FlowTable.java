@@ -3,6 +3,7 @@ package weave.kernel.odp;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -220,6 +221,9 @@ final class FlowTable {
 
     /** Whether a flow goes on although its way is not known now. */
     private boolean isHeld(Entry entry) {
+        if (involvesRevoked(entry)) {
+            return false;
+        }
         if (entry.isAdopted) {
             return entry.actions.stream().noneMatch(this::leadsToDropped);
         }
@@ -230,6 +234,19 @@ final class FlowTable {
                         .anyMatch(action ->
                                 action instanceof SetTunnel tunnel
                                         && isLeaving(tunnel.destination()));
+    }
+
+    private boolean involvesRevoked(Entry entry) {
+        return entry.key.tunnel() != null && namesRevoked(entry.key.tunnel().id())
+                || entry.actions.stream()
+                        .anyMatch(action ->
+                                action instanceof SetTunnel tunnel && namesRevoked(tunnel.id()));
+    }
+
+    private boolean namesRevoked(int tunnelId) {
+        BitSet revoked = compiler.snapshot().revokedShortIds();
+        return revoked.get(VxlanLayout.sourceShortId(tunnelId))
+                || revoked.get(VxlanLayout.destinationShortId(tunnelId));
     }
 
     private boolean isLeaving(int ip) {

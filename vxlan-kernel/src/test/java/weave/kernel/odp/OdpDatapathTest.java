@@ -210,6 +210,22 @@ class OdpDatapathTest {
     }
 
     @Test
+    void shouldHoldNoFlowWhenItsPeerIsRevoked() throws Exception {
+        connect();
+        ping(5);
+        awaitFlow(left, "set(tunnel(");
+
+        left.datapath()
+                .routes(
+                        new ForwardingSnapshot.Builder(2, left.peer)
+                                .exclude(right.peer)
+                                .revokeShortId(right.shortId)
+                                .build());
+
+        assertFalse(left.flows().contains("tunnel("), left.flows());
+    }
+
+    @Test
     void shouldPutFlowsBackAndGoOnCountingWhenSomebodyDeletesThem() throws Exception {
         connect();
         ping(30);

@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.overlay.OverlayTraffic;
 import weave.kernel.vxlan.device.Refusals;
@@ -122,6 +124,25 @@ class PeerEntriesTest {
 
         assertEquals("unknown", programmed(ID_PEER));
         assertEquals("c0000202 by 7", programmed(ID_NEIGHBOUR));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldEndARelayedPeersEntryAtOnceWhenItIsRevoked(boolean isInherited) {
+        if (isInherited) {
+            restartWithTwoNeighbours();
+        } else {
+            begin();
+        }
+
+        peers.routes(withoutPeer().exclude(PEER).revokeShortId(ID_PEER).build());
+        assertEquals("unknown", programmed(ID_PEER));
+        peers.routes(withoutPeer().build());
+        assertEquals("unknown", programmed(ID_PEER));
+        assertEquals("c0000202 by 7", programmed(ID_NEIGHBOUR));
+
+        begin();
+        assertEquals("c0000202 by 7", programmed(ID_PEER));
     }
 
     @Test

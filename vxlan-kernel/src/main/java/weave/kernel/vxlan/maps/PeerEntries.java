@@ -399,6 +399,11 @@ public final class PeerEntries implements AutoCloseable {
     }
 
     private void program(int shortId) {
+        if (snapshot.revokedShortIds().get(shortId)) {
+            lost.remove(shortId);
+            writePeer(shortId, false, NOBODY);
+            return;
+        }
         long peer = snapshot.principal(shortId);
         boolean known = peer != ForwardingSnapshot.NONE;
         long next = known && peer != snapshot.self() ? snapshot.nextHop(peer) : NO_ROUTE;
