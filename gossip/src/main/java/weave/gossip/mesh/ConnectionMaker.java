@@ -150,6 +150,13 @@ final class ConnectionMaker {
         }
     }
 
+    /** Undoes {@link #expel}, and an operator's order to forget the peer. */
+    void readmit(PeerName name) {
+        if (forgotten.remove(name)) {
+            expectation.accept(name, true);
+        }
+    }
+
     boolean isForgotten(PeerName name) {
         return forgotten.contains(name);
     }
@@ -203,11 +210,7 @@ final class ConnectionMaker {
                 expectation.accept(name, false);
             }
         }
-        for (PeerName name : now) {
-            if (forgotten.remove(name)) {
-                expectation.accept(name, true);
-            }
-        }
+        now.forEach(this::readmit);
     }
 
     /** The direct peers, as they were given, without ourselves. */
@@ -279,9 +282,7 @@ final class ConnectionMaker {
     void connected(MeshLink link) {
         links.add(link);
         directPeers.connected(link);
-        if (forgotten.remove(link.remoteName())) {
-            expectation.accept(link.remoteName(), true);
-        }
+        readmit(link.remoteName());
         refusedCallers.admitted(AddressText.hostOf(link.remoteAddress()));
         Target target = targets.get(link.remoteAddress());
         if (link.isToTarget() && target != null) {

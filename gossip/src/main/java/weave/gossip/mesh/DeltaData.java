@@ -93,7 +93,8 @@ final class DeltaData implements GossipData {
             messages.add(new DeltaMessage.Want(wanted.stream().sorted().toList()));
         }
         if (summary) {
-            messages.add(new DeltaMessage.Summary(peers.all().stream().map(this::who).toList()));
+            messages.add(
+                    new DeltaMessage.Summary(peers.recorded().stream().map(this::who).toList()));
         }
         if (digest) {
             messages.add(new DeltaMessage.Digest(peers.digest()));
@@ -130,7 +131,7 @@ final class DeltaData implements GossipData {
     private void addNews(List<DeltaMessage> messages) {
         List<PeerNews> items = new ArrayList<>();
         for (PeerName name : news.keySet().stream().sorted().toList()) {
-            peers.find(name).ifPresent(peer -> items.add(itemOf(peer)));
+            peers.findRecorded(name).ifPresent(peer -> items.add(itemOf(peer)));
         }
         if (!items.isEmpty()) {
             items.sort(DELTAS_FIRST);

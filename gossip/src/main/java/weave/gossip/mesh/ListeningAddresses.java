@@ -30,7 +30,7 @@ final class ListeningAddresses {
     }
 
     /**
-     * The wanted peers by {@code ip:port}.
+     * The wanted peers by {@code ip:port}, without the excluded ones.
      *
      * @param meshPort replaces the ephemeral port of an inbound connection
      */
@@ -44,6 +44,7 @@ final class ListeningAddresses {
                 }
             }
         }
+        addresses.found.values().removeIf(peers::isExcluded);
         return addresses.found;
     }
 

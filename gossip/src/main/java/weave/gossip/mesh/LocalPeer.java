@@ -2,6 +2,7 @@ package weave.gossip.mesh;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import weave.core.peer.PeerName;
 import weave.gossip.topology.Acquired;
 import weave.gossip.topology.ConnectionRecord;
@@ -25,6 +26,7 @@ final class LocalPeer {
     private final ConnectionMaker connectionMaker;
 
     private boolean isReplacing;
+    private BooleanSupplier sendsAll = () -> false;
 
     LocalPeer(
             Peers peers,
@@ -82,12 +84,18 @@ final class LocalPeer {
         peers.connectionAdded(record(connection));
         String who = restarted ? " (restarted peer)" : reached ? "" : " (new peer)";
         connection.log("connection added" + who);
-        if (restarted || !reached || hasMoved) {
+        if (restarted || !reached || hasMoved || sendsAll.getAsBoolean()) {
             gossiper.sendAll(connection);
         }
         connectionMaker.connected(connection);
         topology.changed(Set.of(remote));
         return Optional.empty();
+    }
+
+    /** For a period, also tells everything to each new neighbour that the routes reach. */
+    void sendAllFor(ControlLoop loop, long periodNanos) {
+        long startNanos = loop.nanoTime();
+        sendsAll = () -> loop.nanoTime() - startNanos < periodNanos;
     }
 
     /**

@@ -123,7 +123,6 @@ public final class MeshRouter implements Mesh {
                 new MemberConnections(
                         config.name(), times, loop, neighbours, connectionMaker, unattended);
         members.keyringChanged(keyring);
-        gossiper.dropFrom(members::isRevoked);
         LocalPeer localPeer =
                 new LocalPeer(peers, neighbours, routes, topology, gossiper, connectionMaker);
         this.claim = new NameClaim(times, loop, peers.self(), neighbours);
@@ -147,6 +146,7 @@ public final class MeshRouter implements Mesh {
                         members,
                         new SecureRandom(),
                         random);
+        RosterFollower.start(parts, topology);
         this.connector = new Connector(parts, transport, neighbours);
         connectionMaker.checkRoutesBy(address -> transport.hasRoute(config.host(), address));
         connectionMaker.awaitCallers(() -> parts.handovers().redialling(connector.acceptor()));

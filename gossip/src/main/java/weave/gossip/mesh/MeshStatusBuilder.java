@@ -126,7 +126,7 @@ final class MeshStatusBuilder {
     private MeshStatus.PeerConnection peerConnection(ConnectionRecord connection) {
         return new MeshStatus.PeerConnection(
                 connection.remote(),
-                peers.find(connection.remote()).map(Peer::nickName).orElse(""),
+                peers.findRecorded(connection.remote()).map(Peer::nickName).orElse(""),
                 connection.address(),
                 connection.outbound(),
                 connection.established());

@@ -90,7 +90,7 @@ final class RecordRequests {
 
     /** Whether ours is still a placeholder, or older than the offer. */
     private boolean isMissing(PeerName name, Offer offer) {
-        return peers.find(name)
+        return peers.findRecorded(name)
                 .filter(ours ->
                         ours.uid() == 0 || peers.isRelevant(name, offer.uid(), offer.version()))
                 .isPresent();

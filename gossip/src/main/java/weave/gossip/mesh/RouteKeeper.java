@@ -44,6 +44,12 @@ final class RouteKeeper {
         invalidate();
     }
 
+    /** Gives the dataplane new routes at once. */
+    void publishNow() {
+        invalidate();
+        publication.runIfPending();
+    }
+
     /** Whether frames can reach {@code peer}, by the routes computed last. */
     boolean reaches(PeerName peer) {
         return routes.reaches(peer);

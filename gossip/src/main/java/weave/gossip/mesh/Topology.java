@@ -104,9 +104,23 @@ final class Topology implements GossipChannel {
         }
     }
 
+    /** Replaces the revoked names. Peers that become excluded are reported as removed. */
+    void revoke(Set<PeerName> names) {
+        if (peers.revoke(names)) {
+            routes.publishNow();
+            connectionMaker.refresh();
+            collect();
+        }
+    }
+
     /** Forgets peers that cannot be reached any more. */
     void collect() {
+        long revision = peers.revision();
         CollectionResult result = peers.garbageCollect();
+        if (peers.revision() != revision) {
+            // The records of excluded peers are deleted without being listed again.
+            routes.invalidate();
+        }
         if (!result.removed().isEmpty()) {
             for (PeerRecord peer : result.removed()) {
                 LOG.log(
@@ -118,7 +132,6 @@ final class Topology implements GossipChannel {
                                         + peer.nickName()
                                         + ")");
             }
-            routes.invalidate();
             connectionMaker.refresh();
             List.copyOf(removalListeners).forEach(l -> l.accept(result.removed()));
         }
@@ -167,7 +180,7 @@ final class Topology implements GossipChannel {
 
     @Override
     public Optional<GossipData> gossip() {
-        Set<PeerName> all = peers.all().stream().map(Peer::name).collect(Collectors.toSet());
+        Set<PeerName> all = peers.recorded().stream().map(Peer::name).collect(Collectors.toSet());
         return Optional.of(new TopologyData(peers, all, DeltaData.digest(peers)));
     }
 

@@ -64,7 +64,7 @@ final class TopologyData implements Shortened {
     @Override
     public boolean mayBeBatched() {
         return names.stream()
-                .map(peers::find)
+                .map(peers::findRecorded)
                 .flatMap(Optional::stream)
                 .noneMatch(Peer::hasLostLink);
     }

@@ -92,7 +92,7 @@ final class TopologyDeltas implements NeighbourChannel {
     private void answer(DeltaMessage.Summary summary, GossipPeer from) throws TopologyException {
         Map<PeerName, Long> bases = new HashMap<>();
         for (PeerNews theirs : summary.records()) {
-            peers.find(theirs.name())
+            peers.findRecorded(theirs.name())
                     .filter(ours -> isNewer(ours, theirs))
                     .ifPresent(ours -> bases.put(theirs.name(), theirs.version()));
         }

@@ -48,6 +48,22 @@ final class LinkMatrix {
         return BitSet.valueOf(exploration.reached);
     }
 
+    /** The same without {@code avoided}, and without the peers that only these lead to. */
+    BitSet reachableAround(int start, BitSet avoided) {
+        BitSet reached = withoutRows(avoided).reachableFrom(start);
+        reached.andNot(avoided);
+        return reached;
+    }
+
+    /** For each peer the number of links from {@code start}; -1 without a path. */
+    int[] distances(int start) {
+        int[] distances = new int[count];
+        Arrays.fill(distances, -1);
+        distances[start] = 0;
+        new Exploration(start).run(-1, (from, found) -> distances[found] = distances[from] + 1);
+        return distances;
+    }
+
     /** The matrix of links that exist in both directions. */
     LinkMatrix symmetric() {
         LinkMatrix reversed = new LinkMatrix(count);

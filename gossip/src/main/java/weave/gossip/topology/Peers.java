@@ -25,6 +25,9 @@ import weave.core.peer.PeerName;
  *
  * <p>A peer at the other end of one of our connections is held by {@link #acquire} until {@link
  * #release}, so that a collection does not take it away while the connection is being made.
+ *
+ * <p>A revoked peer is <i>excluded</i>, and so are the peers that only revoked ones lead to. They
+ * count as removed. Their records stay for routes and topology gossip ({@link RevokedPeers}).
  */
 public final class Peers {
     /**
@@ -59,10 +62,11 @@ public final class Peers {
     private long revision;
     private Runnable otherIncarnation = () -> {};
     private final Restarts restarts = new Restarts();
+    private final RevokedPeers revoked = new RevokedPeers(this);
 
     /** Makes a database that knows only us, without connections, at version 0. */
     public Peers(Introduction self, RandomGenerator random) {
-        this(recordOf(self), random);
+        this(self.record(), random);
     }
 
     /** Makes a database that knows only us, at some version. */
@@ -93,18 +97,40 @@ public final class Peers {
         restarts.listen(listener);
     }
 
+    /** Replaces the revoked names; returns whether other recorded peers are excluded now. */
+    public boolean revoke(Set<PeerName> names) {
+        return revoked.replace(names);
+    }
+
+    public boolean isExcluded(PeerName name) {
+        return revoked.isExcluded(name);
+    }
+
     public Optional<Peer> find(PeerName name) {
+        return isExcluded(name) ? Optional.empty() : findRecorded(name);
+    }
+
+    /** Finds excluded peers too. */
+    public Optional<Peer> findRecorded(PeerName name) {
         return Optional.ofNullable(index.get(name.value()));
     }
 
-    /** Every known peer, ascending by name; a live view. */
+    /** Every known peer, ascending by name. Valid until the next change. */
     public Collection<Peer> all() {
+        Set<PeerName> excluded = exclusion().all();
+        return excluded.isEmpty()
+                ? recorded()
+                : recorded().stream().filter(peer -> !excluded.contains(peer.name())).toList();
+    }
+
+    /** The same with the excluded peers; a live view. */
+    public Collection<Peer> recorded() {
         return Collections.unmodifiableCollection(byName.values());
     }
 
     /** The number of known peers, ourselves included. */
     public int count() {
-        return byName.size();
+        return byName.size() - exclusion().all().size();
     }
 
     public ShortIds shortIds() {
@@ -125,14 +151,14 @@ public final class Peers {
         }
         Peer created = new Peer(introduced.name());
         created.addReference();
-        insert(created, recordOf(introduced));
+        insert(created, introduced.record());
         moveShortIdIfDemoted();
         return new Acquired(created, true, takeEffects());
     }
 
     /** Holds a peer only if it is known already. */
     public Optional<Peer> acquireKnown(PeerName name) {
-        Optional<Peer> known = find(name);
+        Optional<Peer> known = findRecorded(name);
         known.ifPresent(Peer::addReference);
         return known;
     }
@@ -246,7 +272,7 @@ public final class Peers {
     /** A short summary of which records we have. */
     public PeersDigest digest() {
         if (digest == null) {
-            digest = computeDigest();
+            digest = PeersDigest.of(byName.values());
         }
         return digest;
     }
@@ -256,13 +282,8 @@ public final class Peers {
         return revision;
     }
 
-    private PeersDigest computeDigest() {
-        long hash = 0;
-        for (Peer peer : byName.values()) {
-            // A sum, because the order must not matter.
-            hash += Mixing.mix(Mixing.mix(peer.name().value(), peer.uid()), peer.version());
-        }
-        return new PeersDigest(byName.size(), hash);
+    Exclusion exclusion() {
+        return revoked.exclusion();
     }
 
     /** The graph of links at this moment. */
@@ -276,7 +297,10 @@ public final class Peers {
         return links;
     }
 
-    /** Removes what cannot be reached from us over anyone's connections and is not held. */
+    /**
+     * Removes what cannot be reached from us over anyone's connections and is not held. The result
+     * lists an excluded peer once, when it is first found to be so.
+     */
     public CollectionResult garbageCollect() {
         PeerName[] sorted = links().names();
         BitSet reached = links().reachableFrom(self.name());
@@ -295,7 +319,7 @@ public final class Peers {
         if (!removed.isEmpty()) {
             moveShortIdIfDemoted();
         }
-        return new CollectionResult(removed, takeEffects());
+        return new CollectionResult(revoked.takeRemoved(removed), takeEffects());
     }
 
     /** All records that we know. */
@@ -467,16 +491,5 @@ public final class Peers {
         Effects effects = new Effects(ourselvesChanged, shortIds.takeInvalidated());
         ourselvesChanged = false;
         return effects;
-    }
-
-    private static PeerRecord recordOf(Introduction introduced) {
-        return new PeerRecord(
-                introduced.name(),
-                introduced.nickName(),
-                introduced.uid(),
-                0,
-                introduced.shortId(),
-                introduced.hasShortId(),
-                List.of());
     }
 }

@@ -6,11 +6,11 @@ public final class RouteCalculator {
 
     /** The routes at this moment. They do not follow later changes of {@code peers}. */
     public static Routes calculate(Peers peers) {
-        return new Routes(peers.links(), peers.self().name());
+        return new Routes(peers.links(), peers.self().name(), peers.exclusion());
     }
 
     /** The routes at this moment; {@code before} if nothing has changed that matters to them. */
     public static Routes calculate(Peers peers, Routes before) {
-        return before.in(peers.links());
+        return before.in(peers.links(), peers.exclusion());
     }
 }

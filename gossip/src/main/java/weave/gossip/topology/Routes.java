@@ -2,6 +2,7 @@ package weave.gossip.topology;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -19,36 +20,40 @@ import weave.core.peer.PeerName;
 public final class Routes {
     private final PeerName[] names;
     private final int self;
+    private final Exclusion exclusion;
     private final Table established;
     private final Table all;
     private SortedMap<PeerName, Integer> gossipWeights;
 
-    Routes(LinkGraph graph, PeerName self) {
+    Routes(LinkGraph graph, PeerName self, Exclusion exclusion) {
         this.names = graph.names();
         this.self = Arrays.binarySearch(names, self);
-        this.established = new Table(names, this.self, graph.established());
+        this.exclusion = exclusion;
+        BitSet revoked = Exclusion.numbers(names, exclusion.revoked());
+        this.established = new Table(names, this.self, revoked, graph.established());
         this.all = established.over(graph.all());
     }
 
     private Routes(Routes before, Table all, Table established) {
         this.names = before.names;
         this.self = before.self;
+        this.exclusion = before.exclusion;
         this.all = all;
         this.established = established;
     }
 
     /** The routes of a peer that knows nobody else. */
     public static Routes alone(PeerName self) {
-        return new Routes(LinkGraph.alone(self), self);
+        return new Routes(LinkGraph.alone(self), self, Exclusion.NONE);
     }
 
     /**
      * The routes in a later graph. These routes, or one of their tables, are used again if they
      * still hold.
      */
-    Routes in(LinkGraph later) {
-        if (later.names() != names) {
-            return new Routes(later, self());
+    Routes in(LinkGraph later, Exclusion excluded) {
+        if (later.names() != names || !excluded.equals(exclusion)) {
+            return new Routes(later, self(), excluded);
         }
         boolean allHolds = all.links == later.all();
         boolean establishedHolds = established.links == later.established();
@@ -70,7 +75,18 @@ public final class Routes {
      * included.
      */
     public List<PeerName> peers() {
+        return exclusion.all().isEmpty()
+                ? recorded()
+                : recorded().stream().filter(peer -> !exclusion.all().contains(peer)).toList();
+    }
+
+    /** The same with the excluded peers. */
+    List<PeerName> recorded() {
         return Collections.unmodifiableList(Arrays.asList(names));
+    }
+
+    Exclusion exclusion() {
+        return exclusion;
     }
 
     /** The neighbour that frames for {@code peer} go to; empty without a route and for us. */
@@ -91,6 +107,7 @@ public final class Routes {
     /** Whether both routes know the same peers and lead frames the same ways. */
     public boolean leadFramesLike(Routes other) {
         return Arrays.equals(names, other.names)
+                && exclusion.equals(other.exclusion)
                 && established.links.isSame(other.established.links);
     }
 
@@ -105,7 +122,7 @@ public final class Routes {
     }
 
     /**
-     * For each source, in the order of {@link #peers}, the neighbours to which its frames are
+     * For each source, in the order of {@link #recorded}, the neighbours to which its frames are
      * passed on, as numbers. None for sources whose frames cannot reach us.
      */
     List<long[]> broadcasts() {
@@ -123,7 +140,8 @@ public final class Routes {
     }
 
     /**
-     * The next hop of frames for the peer at an index of {@link #peers}, or {@link PeerName#NONE}.
+     * The next hop of frames for the peer at an index of {@link #recorded}, or {@link
+     * PeerName#NONE}.
      */
     PeerName nextHopAt(int index) {
         int hop = established.hops[index];
@@ -152,9 +170,9 @@ public final class Routes {
             return List.of();
         }
         List<PeerName> path = new ArrayList<>(List.of(from));
-        // Each hop is one link nearer to the end than the one before, so the loop ends.
+        // Each hop is nearer to the end, or a detour that never leads back, so the loop ends.
         while (here != end) {
-            here = established.links.firstHops(here)[end];
+            here = (here == self ? established.hops : established.links.firstHops(here))[end];
             if (here < 0) {
                 return List.of();
             }
@@ -193,6 +211,7 @@ public final class Routes {
     private static final class Table {
         private final PeerName[] names;
         private final int self;
+        private final BitSet revoked;
         private final LinkMatrix links;
         private final int[] hops;
         private final Map<PeerName, List<PeerName>> broadcasts = new HashMap<>();
@@ -200,16 +219,17 @@ public final class Routes {
         /** {@code null} until a snapshot has been built from this table. */
         private AllFloods allFloods;
 
-        Table(PeerName[] names, int self, LinkMatrix links) {
+        Table(PeerName[] names, int self, BitSet revoked, LinkMatrix links) {
             this.names = names;
             this.self = self;
+            this.revoked = revoked;
             this.links = links;
-            this.hops = links.firstHops(self);
+            this.hops = Detours.firstHops(links, self, revoked);
         }
 
         /** The table over some links between the same peers; this one if they are its own. */
         Table over(LinkMatrix other) {
-            return other == links ? this : new Table(names, self, other);
+            return other == links ? this : new Table(names, self, revoked, other);
         }
 
         /** Requires that all links exist in both directions. */

@@ -1,5 +1,6 @@
 package weave.gossip.topology;
 
+import java.util.BitSet;
 import java.util.List;
 import weave.core.control.ForwardingSnapshot;
 import weave.core.peer.PeerName;
@@ -20,10 +21,14 @@ public final class SnapshotBuilder {
     public static ForwardingSnapshot build(long version, Routes routes, Peers known) {
         PeerName self = routes.self();
         ForwardingSnapshot.Builder builder = new ForwardingSnapshot.Builder(version, self.value());
-        List<PeerName> peers = routes.peers();
+        List<PeerName> peers = routes.recorded();
         List<long[]> broadcasts = routes.broadcasts();
         for (int i = 0; i < peers.size(); i++) {
             PeerName peer = peers.get(i);
+            if (routes.exclusion().all().contains(peer)) {
+                builder.exclude(peer.value());
+                continue;
+            }
             if (!peer.equals(self)) {
                 builder.route(peer.value(), routes.nextHopAt(i).value());
             }
@@ -37,6 +42,7 @@ public final class SnapshotBuilder {
                 builder.shortId(peer.name().value(), peer.shortId(), principal);
             }
         }
+        revokedShortIds(known).stream().forEach(builder::revokeShortId);
         return builder.build();
     }
 
@@ -51,6 +57,15 @@ public final class SnapshotBuilder {
                 return false;
             }
         }
-        return true;
+        return revokedShortIds(known).equals(snapshot.revokedShortIds());
+    }
+
+    private static BitSet revokedShortIds(Peers known) {
+        BitSet shortIds = new BitSet();
+        known.exclusion().revoked().stream()
+                .flatMap(name -> known.findRecorded(name).stream())
+                .filter(known.shortIds()::isPrincipal)
+                .forEach(peer -> shortIds.set(peer.shortId()));
+        return shortIds;
     }
 }

@@ -29,7 +29,7 @@ class LinkGraphTest {
         for (int step = 0; step < STEPS; step++) {
             change(random.nextInt(100));
             routes = RouteCalculator.calculate(peers, routes);
-            assertSameWays(new Routes(LinkGraph.of(peers.all()), SELF), routes);
+            assertSameWays(new Routes(LinkGraph.of(peers.all()), SELF, Exclusion.NONE), routes);
             assertSame(routes, RouteCalculator.calculate(peers, routes));
             assertEquals(
                     LinkGraph.of(peers.all()).reachableFrom(SELF),

@@ -27,7 +27,8 @@ class RoutesSpeedTest {
             peers.applyUpdate(everything);
             updateNanos[run] = System.nanoTime() - start;
             start = System.nanoTime();
-            Routes routes = new Routes(LinkGraph.of(peers.all()), peers.self().name());
+            Routes routes =
+                    new Routes(LinkGraph.of(peers.all()), peers.self().name(), Exclusion.NONE);
             snapshot = SnapshotBuilder.build(run, routes, peers);
             routeNanos[run] = System.nanoTime() - start;
         }
