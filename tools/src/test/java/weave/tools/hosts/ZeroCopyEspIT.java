@@ -50,10 +50,10 @@ class ZeroCopyEspIT {
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void shouldReceiveBulkFlowsWithoutCopyAndGoOnInEspWhenTheDaemonStopsOrDies() throws Exception {
         boot();
+        guest.run("ip netns exec box0 iperf3 -s -D").orFail();
+        guest.await("ip netns exec box0 ss -ltnH | grep :5201");
         guest.run(
                         """
-                        ip netns exec box0 iperf3 -s -D
-                        sleep 2
                         ip netns exec box1 iperf3 -c 10.32.0.1 -P %d -b 400k -l 8k -t 0 \\
                             >/dev/null 2>&1 &
                         """
