@@ -105,8 +105,7 @@ public final class BulkTable {
 
     private static boolean isPlain(DirectBuffer buffer, int ip) {
         return Ipv4.headerLength(buffer, ip) == Ipv4.HEADER_LENGTH_MIN
-                && (Ipv4.fragmentField(buffer, ip) & (Ipv4.FLAG_MF | Ipv4.FRAGMENT_OFFSET_MASK))
-                        == 0;
+                && !Ipv4.isFragment(buffer, ip);
     }
 
     private static long mix(long hash, int word) {
@@ -130,7 +129,7 @@ public final class BulkTable {
     }
 
     public long tagAt(int slot) {
-        return memory.getLongAcquire(FLOWS + slot * ENTRY_LENGTH);
+        return memory.getLongAcquire(offsetOf(slot));
     }
 
     /** Whether a flow to the peer with this short id holds the slot. */
@@ -140,16 +139,20 @@ public final class BulkTable {
 
     /** Returns a slot's count, and resets it. */
     public long takeBytes(int slot) {
-        return memory.getAndSetLong(FLOWS + slot * ENTRY_LENGTH + BYTES, 0);
+        return memory.getAndSetLong(offsetOf(slot) + BYTES, 0);
     }
 
     public void move(long tag) {
-        memory.putLongRelease(FLOWS + slotOf(tag) * ENTRY_LENGTH, tag | MOVED);
+        memory.putLongRelease(offsetOf(slotOf(tag)), tag | MOVED);
     }
 
     /** A flow that was moved returns to ESP. */
     void free(int slot) {
-        memory.putLongRelease(FLOWS + slot * ENTRY_LENGTH + BYTES, 0);
-        memory.putLongRelease(FLOWS + slot * ENTRY_LENGTH, NO_TAG);
+        memory.putLongRelease(offsetOf(slot) + BYTES, 0);
+        memory.putLongRelease(offsetOf(slot), NO_TAG);
+    }
+
+    private static int offsetOf(int slot) {
+        return FLOWS + slot * ENTRY_LENGTH;
     }
 }

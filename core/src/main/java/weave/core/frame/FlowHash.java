@@ -34,10 +34,7 @@ public final class FlowHash {
         int end = offset + length;
         if (type == Ethernet.TYPE_IPV4 && end - ip >= Ipv4.HEADER_LENGTH_MIN) {
             int addresses = Ipv4.source(buffer, ip) ^ Ipv4.destination(buffer, ip);
-            boolean isFragment =
-                    (Ipv4.fragmentField(buffer, ip) & (Ipv4.FLAG_MF | Ipv4.FRAGMENT_OFFSET_MASK))
-                            != 0;
-            int transport = isFragment ? end : ip + Ipv4.headerLength(buffer, ip);
+            int transport = Ipv4.isFragment(buffer, ip) ? end : ip + Ipv4.headerLength(buffer, ip);
             return bucket(buffer, addresses, Ipv4.protocol(buffer, ip), transport, end);
         }
         if (type == Ethernet.TYPE_IPV6 && end - ip >= Ipv6.HEADER_LENGTH) {

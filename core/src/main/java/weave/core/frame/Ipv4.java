@@ -67,6 +67,11 @@ public final class Ipv4 {
         return word(buffer, offset + FRAGMENT_OFFSET);
     }
 
+    /** True for the first fragment too. */
+    public static boolean isFragment(DirectBuffer buffer, int offset) {
+        return (fragmentField(buffer, offset) & (FLAG_MF | FRAGMENT_OFFSET_MASK)) != 0;
+    }
+
     public static boolean dontFragment(DirectBuffer buffer, int offset) {
         return (fragmentField(buffer, offset) & FLAG_DF) != 0;
     }

@@ -12,7 +12,6 @@ import org.agrona.MutableDirectBuffer;
  * no fragments.
  */
 public final class LeftChecksum {
-    private static final int FRAGMENT = Ipv4.FLAG_MF | Ipv4.FRAGMENT_OFFSET_MASK;
 
     private LeftChecksum() {}
 
@@ -34,9 +33,7 @@ public final class LeftChecksum {
 
     private static boolean completeIpv4(MutableDirectBuffer buffer, int ip, int available) {
         int packet = Ipv4.packetLength(buffer, ip, available);
-        if (packet < 0
-                || packet != Ipv4.totalLength(buffer, ip)
-                || (Ipv4.fragmentField(buffer, ip) & FRAGMENT) != 0) {
+        if (packet < 0 || packet != Ipv4.totalLength(buffer, ip) || Ipv4.isFragment(buffer, ip)) {
             return false;
         }
         int header = Ipv4.headerLength(buffer, ip);

@@ -200,10 +200,9 @@ public final class SegmentCutter {
         int header = frameOffset + ip;
         int headerLength = Ipv4.headerLength(buffer, header);
         transport = ip + headerLength;
-        int fragment = Ipv4.FLAG_MF | Ipv4.FRAGMENT_OFFSET_MASK;
         return headerLength >= Ipv4.HEADER_LENGTH_MIN
                 && transport <= frameLength
-                && (Ipv4.fragmentField(buffer, header) & fragment) == 0
+                && !Ipv4.isFragment(buffer, header)
                 && Ipv4.protocol(buffer, header) == protocol();
     }
 

@@ -81,10 +81,9 @@ final class SegmentHeaders {
         int protocol;
         if (ipv4) {
             transport = IP + Ipv4.HEADER_LENGTH_MIN;
-            int fragment = Ipv4.FLAG_MF | Ipv4.FRAGMENT_OFFSET_MASK;
             if ((buffer.getByte(header) & 0xFF) != IPV4_NO_OPTIONS
                     || Ipv4.totalLength(buffer, header) != frameLength - IP
-                    || (Ipv4.fragmentField(buffer, header) & fragment) != 0) {
+                    || Ipv4.isFragment(buffer, header)) {
                 return false;
             }
             protocol = Ipv4.protocol(buffer, header);
