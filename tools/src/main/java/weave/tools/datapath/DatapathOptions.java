@@ -247,11 +247,9 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
         if (Arguments.isEmpty(given)) {
             return XdpUplinkConfig.MEGABYTES_DEFAULT;
         }
-        int megabytes = given.matches("[0-9]{1,5}") ? Integer.parseInt(given) : 0;
-        if (megabytes < XDP_MEGABYTES_MIN || megabytes > XDP_MEGABYTES_MAX) {
-            throw Arguments.wrong("--xdp-memory", given, "megabytes from 32 to 16384, like 512");
-        }
-        return megabytes;
+        String accepted = "megabytes from 32 to 16384, like 512";
+        return Arguments.number(
+                "--xdp-memory", given, XDP_MEGABYTES_MIN, XDP_MEGABYTES_MAX, accepted);
     }
 
     private static int chunkSize(String given) {

@@ -305,18 +305,23 @@ public final class Arguments {
         return isEmpty(given) ? byDefault : number(flag, given, min, max);
     }
 
-    private static int number(Source source, int min, int max) {
-        if (NUMBER.matcher(source.value()).matches()) {
-            long number = Long.parseLong(source.value());
+    /** The same without a default; {@code accepted} describes the valid values in the error. */
+    public static int number(String flag, String given, int min, int max, String accepted) {
+        if (NUMBER.matcher(given).matches()) {
+            long number = Long.parseLong(given);
             if (number >= min && number <= max) {
                 return (int) number;
             }
         }
+        throw wrong(flag, given, accepted);
+    }
+
+    private static int number(Source source, int min, int max) {
         String accepted =
                 max == Integer.MAX_VALUE
                         ? "a number, " + min + " or more"
                         : "a number from " + min + " to " + max;
-        throw wrong(source.name(), source.value(), accepted);
+        return number(source.name(), source.value(), min, max, accepted);
     }
 
     /** The path that a flag was given, if any. */
