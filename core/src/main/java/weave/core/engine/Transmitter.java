@@ -128,10 +128,7 @@ final class Transmitter {
             int offset,
             int length,
             boolean flooded) {
-        FastPath fastPath = fastPathFor(source, destination, hop, length);
-        if (isMoved(fastPath, destination, buffer, offset, length)) {
-            fastPath = null;
-        }
+        FastPath fastPath = fastPathFor(source, destination, hop, length, buffer, offset, length);
         SleeveConnection connection = fastPath == null ? table.byNeighbour(hop) : null;
         int provenMtu = provenMtu(fastPath, connection);
         if (provenMtu < localMtu && !flooded) {
@@ -202,10 +199,14 @@ final class Transmitter {
             return;
         }
         FastPath fastPath =
-                fastPathFor(snapshot.self(), destination, hop, cutter.segmentLengthMax());
-        if (isMoved(fastPath, destination, buffer, offset, length)) {
-            fastPath = null;
-        }
+                fastPathFor(
+                        snapshot.self(),
+                        destination,
+                        hop,
+                        cutter.segmentLengthMax(),
+                        buffer,
+                        offset,
+                        length);
         SleeveConnection sleeve = fastPath == null ? table.byNeighbour(hop) : null;
         int provenMtu = provenMtu(fastPath, sleeve);
         if (Oversize.exceeds(cutter.segmentLengthMax(), provenMtu)
@@ -353,19 +354,26 @@ final class Transmitter {
         return true;
     }
 
-    /** The path that a frame of this length takes; {@code null} if that is sleeve. */
-    private FastPath fastPathFor(long source, long destination, long hop, int frameLength) {
+    /**
+     * The path that a frame takes; {@code null} if that is sleeve.
+     *
+     * @param sentLength that of its longest segment; {@code length} unless it is a GSO frame
+     */
+    private FastPath fastPathFor(
+            long source,
+            long destination,
+            long hop,
+            int sentLength,
+            DirectBuffer buffer,
+            int offset,
+            int length) {
         FastPath path = fast.pathFor(source, destination, hop);
         // Without a limit, longer frames come from containers with an MTU of their own.
-        return path != null && (frameLength <= path.frameLengthMax() || path.isLimited())
-                ? path
-                : null;
-    }
-
-    private boolean isMoved(
-            FastPath path, long destination, DirectBuffer buffer, int offset, int length) {
-        return path != null
-                && path.leavesToSleeve(snapshot.shortId(destination), buffer, offset, length);
+        if (path == null || (sentLength > path.frameLengthMax() && !path.isLimited())) {
+            return null;
+        }
+        int shortId = snapshot.shortId(destination);
+        return path.leavesToSleeve(shortId, buffer, offset, length) ? null : path;
     }
 
     /** The longest packet that may take one of the two paths; either may be {@code null}. */
