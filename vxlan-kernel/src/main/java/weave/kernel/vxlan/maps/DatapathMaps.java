@@ -402,31 +402,22 @@ public final class DatapathMaps implements AutoCloseable {
     }
 
     /** The properties with which a map is made. */
-    private record Spec(String name, int type, int keyLength, int valueLength, int entries) {
+    private record Spec(
+            String name, int type, int keyLength, int valueLength, int entries, int flags) {
         static final List<Spec> REQUIRED =
                 List.of(
                         array("settings", SETTINGS_LENGTH, 1),
-                        new Spec("macs", BPF_MAP_TYPE_HASH, MAC_LENGTH, MAC_ENTRY_LENGTH, MACS_MAX),
+                        hash("macs", MAC_LENGTH, MAC_ENTRY_LENGTH, MACS_MAX),
                         array("peers", PEER_LENGTH, PEERS),
                         array("neighbours", NEIGHBOUR_LENGTH, NEIGHBOURS),
-                        new Spec(
-                                "traffic",
-                                BPF_MAP_TYPE_PERCPU_ARRAY,
-                                Integer.BYTES,
-                                TRAFFIC_LENGTH,
-                                PEERS));
+                        perCpu("traffic", TRAFFIC_LENGTH, PEERS));
 
         /** Adopted if the predecessor has them. */
         static final List<Spec> OPTIONAL =
                 List.of(
                         array("lost", LostEntries.LENGTH, PEERS),
                         array("ipv6", IPV6_PAIR_LENGTH, NEIGHBOURS),
-                        new Spec(
-                                "senders",
-                                BPF_MAP_TYPE_HASH,
-                                IPV6_LENGTH,
-                                Integer.BYTES,
-                                NEIGHBOURS));
+                        hash("senders", IPV6_LENGTH, Integer.BYTES, NEIGHBOURS));
 
         static final List<Spec> OF_PROCESS =
                 List.of(
@@ -435,46 +426,41 @@ public final class DatapathMaps implements AutoCloseable {
                         array("host", HOST_LENGTH, 1),
                         array("lease", Integer.BYTES, 1),
                         array("big_vxlan", Integer.BYTES, 1),
-                        new Spec(
-                                "big_traffic",
-                                BPF_MAP_TYPE_PERCPU_ARRAY,
-                                Integer.BYTES,
-                                TRAFFIC_LENGTH,
-                                1),
-                        array("bulk", BulkTable.LENGTH, 1),
+                        perCpu("big_traffic", TRAFFIC_LENGTH, 1),
+                        array("bulk", BulkTable.LENGTH, 1).withFlags(BPF_F_MMAPABLE),
                         array("trial", NEIGHBOUR_LENGTH, 1),
                         array("probed", Integer.BYTES, PEERS),
-                        new Spec(
-                                "counts",
-                                BPF_MAP_TYPE_PERCPU_ARRAY,
-                                Integer.BYTES,
-                                COUNT_LENGTH,
-                                PEERS),
+                        perCpu("counts", COUNT_LENGTH, PEERS),
                         array("probes", PROBE_LENGTH, PEERS));
 
-        static final Spec ADMITTED =
-                new Spec("admitted", BPF_MAP_TYPE_HASH, IPV6_LENGTH, Integer.BYTES, NEIGHBOURS);
+        static final Spec ADMITTED = hash("admitted", IPV6_LENGTH, Integer.BYTES, NEIGHBOURS);
 
         static final List<Spec> OF_ROUTING =
                 List.of(
-                        new Spec(
+                        hash(
                                 "dr_bindings",
-                                BPF_MAP_TYPE_HASH,
                                 RoutingMaps.KEY_LENGTH,
                                 RoutingMaps.BINDING_LENGTH,
                                 RoutingMaps.BINDINGS_MAX),
                         array("dr_routes", RoutingMaps.ROUTE_LENGTH, PEERS),
                         array("dr_leases", RoutingMaps.LEASE_LENGTH, PEERS),
-                        new Spec(
-                                "dr_traffic",
-                                BPF_MAP_TYPE_PERCPU_ARRAY,
-                                Integer.BYTES,
-                                TRAFFIC_LENGTH,
-                                1),
+                        perCpu("dr_traffic", TRAFFIC_LENGTH, 1),
                         array(RoutingMaps.MIRROR_MAP, RoutingMaps.MIRROR_LENGTH, 1));
 
         private static Spec array(String name, int valueLength, int entries) {
-            return new Spec(name, BPF_MAP_TYPE_ARRAY, Integer.BYTES, valueLength, entries);
+            return new Spec(name, BPF_MAP_TYPE_ARRAY, Integer.BYTES, valueLength, entries, 0);
+        }
+
+        private static Spec perCpu(String name, int length, int entries) {
+            return new Spec(name, BPF_MAP_TYPE_PERCPU_ARRAY, Integer.BYTES, length, entries, 0);
+        }
+
+        private static Spec hash(String name, int keyLength, int valueLength, int entries) {
+            return new Spec(name, BPF_MAP_TYPE_HASH, keyLength, valueLength, entries, 0);
+        }
+
+        private Spec withFlags(int mapFlags) {
+            return new Spec(name, type, keyLength, valueLength, entries, mapFlags);
         }
 
         static Optional<Spec> of(BpfMapDescription map) {
@@ -492,7 +478,6 @@ public final class DatapathMaps implements AutoCloseable {
         }
 
         BpfMap make() {
-            int flags = name.equals("bulk") ? BPF_F_MMAPABLE : 0;
             return BpfMap.create(PREFIX + name, type, keyLength, valueLength, entries, flags);
         }
     }
