@@ -11,7 +11,6 @@ import weave.core.engine.Engine;
 import weave.core.engine.SleeveConnection;
 import weave.core.frame.FlowHash;
 import weave.core.tuning.Tuning;
-import weave.core.udp.PeerQueues;
 
 /**
  * Moves each lane's {@link ReceivingOwner} to the queue at which the NIC delivers it, as far as the
@@ -40,6 +39,7 @@ public final class LanePlacement {
      */
     private static final int SENDER_RATIO = 4;
 
+    private final Engine engine;
     private final List<Connections<SleeveConnection>> connectionsOfAll;
     private Map<SleeveConnection, History> histories = new HashMap<>();
     private long sampledNanos;
@@ -55,6 +55,7 @@ public final class LanePlacement {
     }
 
     public LanePlacement(Engine engine, long nowNanos) {
+        this.engine = engine;
         connectionsOfAll = engine.connectionsOfAll();
         sampledNanos = nowNanos;
     }
@@ -113,7 +114,7 @@ public final class LanePlacement {
             return;
         }
         if (sent > SENDER_RATIO * received) {
-            history.target = homeOf(lane);
+            history.target = engine.homeOf(lane);
         } else if (most >= ARRIVING_SHARE * total) {
             history.target = busiest;
         }
@@ -123,7 +124,7 @@ public final class LanePlacement {
         if (sampledNanos < history.restUntilNanos) {
             return;
         }
-        int home = homeOf(lane);
+        int home = engine.homeOf(lane);
         int target = history.target;
         // A lane that is at home needs more room to leave than one that has left needs to stay.
         double room = lane.owner().wanted() == target ? ABOVE_MEAN_MAX * limit : limit;
@@ -136,9 +137,5 @@ public final class LanePlacement {
             lane.owner().want(target);
             history.restUntilNanos = sampledNanos + REST_NANOS;
         }
-    }
-
-    private int homeOf(SleeveConnection lane) {
-        return PeerQueues.queueOf(lane.key(), connectionsOfAll.size());
     }
 }

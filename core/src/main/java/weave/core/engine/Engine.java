@@ -150,9 +150,14 @@ public final class Engine implements AutoCloseable {
         return routes;
     }
 
+    /** The number of the queue that sends on a lane, and that receives it at first. */
+    public int homeOf(SleeveConnection lane) {
+        return PeerQueues.queueOf(lane.key(), queues.length);
+    }
+
     /** Lets a connection send and receive from now on. Called by the conductor. */
     public void add(SleeveConnection connection) {
-        connection.owner().begin(PeerQueues.queueOf(connection.key(), queues.length));
+        connection.owner().begin(homeOf(connection));
         queueOf(connection.key()).connections().add(connection);
     }
 
