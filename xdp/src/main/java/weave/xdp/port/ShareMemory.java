@@ -42,10 +42,9 @@ record ShareMemory(
             int send = (1 + config.nics().size()) * ring;
             int left = (int) (bytes / frameSize) - send - sendBlock;
             int each = framesPerSocket(config, ring);
-            int fitting =
-                    Math.clamp(left / (each + joinFrames), config.nics().size(), Umem.SOCKETS_MAX);
-            if (left / (each + joinFrames) >= Math.min(present, Umem.SOCKETS_MAX)
-                    || ring == RING_SIZE_MIN) {
+            int affordable = left / (each + joinFrames);
+            int fitting = Math.clamp(affordable, config.nics().size(), Umem.SOCKETS_MAX);
+            if (affordable >= Math.min(present, Umem.SOCKETS_MAX) || ring == RING_SIZE_MIN) {
                 // Huge pages are taken at once, so nothing is reserved in them.
                 int sockets = Math.min(fitting, config.hugePages() ? present : possible);
                 int needed = sockets * each;
