@@ -22,6 +22,7 @@ class RevokedOriginIT {
     private static final String TRUSTED = " --trusted-subnets=10.99.0.0/16";
 
     private static final String VXLAN = "--datapath=vxlan";
+    private static final String XDP = "--datapath=xdp --uplink=port1";
     private static final String NAME = "victim.weave.local";
 
     @RegisterExtension final Lab lab = new Lab();
@@ -47,7 +48,7 @@ class RevokedOriginIT {
 
     @Soak
     @ParameterizedTest
-    @ValueSource(strings = {"--datapath=sleeve", VXLAN + TRUSTED, "--datapath=xdp" + TRUSTED})
+    @ValueSource(strings = {"--datapath=sleeve", VXLAN + TRUSTED, XDP + TRUSTED})
     void shouldStillDropThemWhenTheMemberHasRestarted(String flags) {
         revoke(flags);
 
@@ -108,10 +109,9 @@ class RevokedOriginIT {
     }
 
     private void start(Host host, String... peers) {
-        List<String> flags = new ArrayList<>(List.of(datapath.split(" ", -1)));
-        if (datapath.contains("xdp")) {
-            flags.add("--uplink=port" + (List.of(admin, relay, victim).indexOf(host) + 1));
-        }
+        // Two hosts with AF_XDP would use sleeve.
+        String own = host == admin ? datapath : datapath.replace(XDP, VXLAN);
+        List<String> flags = new ArrayList<>(List.of(own.split(" ", -1)));
         flags.addAll(List.of("--password=shared", "--no-discovery"));
         flags.add("--ipalloc-init=seed=" + admin.peerName());
         flags.addAll(List.of(peers));
