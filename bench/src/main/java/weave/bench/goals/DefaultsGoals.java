@@ -27,6 +27,7 @@ final class DefaultsGoals {
                     "--min-protocol-version=2",
                     "--address-annotations=range",
                     "--strict-sources",
+                    "--restrict-rmpeer",
                     "--dns-listen-address=bridges");
 
     private static final String KERNEL = "default";

@@ -1,22 +1,18 @@
 package weave.gossip.ipam;
 
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.random.RandomGenerator;
 import weave.core.peer.PeerName;
 
 /** Gives somebody an address in a subnet, whichever is free. */
 final class AllocateOperation implements PendingOperation {
     private final Estate estate;
-    private final IpamMessenger messenger;
+    private final SpaceRequests requests;
     private final Election election;
     private final UnownedUses unowned;
-    private final RandomGenerator random;
     private final String ident;
 
     /** Empty for the default subnet, which changes with the range. */
@@ -28,17 +24,15 @@ final class AllocateOperation implements PendingOperation {
 
     AllocateOperation(
             Estate estate,
-            IpamMessenger messenger,
+            SpaceRequests requests,
             Election election,
             UnownedUses unowned,
-            RandomGenerator random,
             String ident,
             Cidr subnet,
             boolean isContainer) {
         this.estate = estate;
-        this.messenger = messenger;
+        this.requests = requests;
         this.election = election;
-        this.random = random;
         this.ident = ident;
         this.unowned = unowned;
         this.wanted =
@@ -105,7 +99,7 @@ final class AllocateOperation implements PendingOperation {
             succeed(new Cidr(address.getAsLong(), subnet.prefixLength()));
             return true;
         }
-        askForSpace();
+        waitingFor = reason(requests.request(subnet.range()));
         return false;
     }
 
@@ -142,36 +136,7 @@ final class AllocateOperation implements PendingOperation {
                         });
     }
 
-    private void askForSpace() {
-        Map<PeerName, Long> donors = estate.ring().donors(subnet().range());
-        List<PeerName> willing = willing(byChance(donors));
-        if (!willing.isEmpty() && !estate.gate().isClosed()) {
-            messenger.requestSpace(willing.getFirst(), subnet().range());
-        }
-        waitingFor = reason(donors, willing);
-    }
-
-    /** The donors that are reachable and do not hold back what they have of the subnet. */
-    private List<PeerName> willing(List<PeerName> donors) {
-        AddressRange range = subnet().range();
-        return donors.stream()
-                .filter(estate.mesh()::isReachable)
-                .filter(peer ->
-                        estate.others().of(peer).map(r -> r.allocatesIn(range)).orElse(true))
-                .toList();
-    }
-
-    /** The peers in random order; those with more addresses tend to come first. */
-    private List<PeerName> byChance(Map<PeerName, Long> donors) {
-        Map<PeerName, Double> weights = new LinkedHashMap<>();
-        donors.forEach((peer, free) -> weights.put(peer, free * random.nextDouble()));
-        return weights.entrySet().stream()
-                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
-                .map(Map.Entry::getKey)
-                .toList();
-    }
-
-    private String reason(Map<PeerName, Long> donors, List<PeerName> willing) {
+    private String reason(Optional<PeerName> donor) {
         if (estate.ring().isEmpty()) {
             return estate.mesh().hold().orElseGet(this::noRing);
         }
@@ -179,8 +144,8 @@ final class AllocateOperation implements PendingOperation {
         if (frozen.isPresent()) {
             return frozen.get();
         }
-        if (!willing.isEmpty()) {
-            return "address space from " + estate.display(willing.getFirst());
+        if (donor.isPresent()) {
+            return "address space from " + estate.display(donor.get());
         }
         AddressRange range = subnet().range();
         Optional<AddressRange> held =
@@ -202,6 +167,7 @@ final class AllocateOperation implements PendingOperation {
                         + ", which allocates from this host's ranges, to become reachable";
             }
         }
+        Map<PeerName, Long> donors = estate.ring().donors(range);
         if (donors.isEmpty()) {
             return "an address of " + subnet() + " to become free: all are in use";
         }
@@ -212,6 +178,9 @@ final class AllocateOperation implements PendingOperation {
     }
 
     private String noRing() {
+        if (election.awaitsMembers()) {
+            return "the network's address ring, which this host lacks: see weave check";
+        }
         if (!estate.paxos().isElector()) {
             return "a peer that has address space: none has answered yet";
         }

@@ -9,6 +9,7 @@ final class AllocationGate {
     private boolean isChecking;
     private boolean isJoining;
     private boolean mayVote = true;
+    private boolean hasHeardMembers;
     private boolean missesPeers;
     private boolean hasLeft;
     private long version;
@@ -66,6 +67,15 @@ final class AllocationGate {
 
     void mayVote(boolean value) {
         mayVote = value;
+    }
+
+    /** Whether every member has answered that it has no ring. */
+    boolean hasHeardMembers() {
+        return hasHeardMembers;
+    }
+
+    void hasHeardMembers(boolean value) {
+        hasHeardMembers = value;
     }
 
     /** Whether a known peer had not answered when this peer last looked for a ring. */

@@ -38,6 +38,7 @@ public final class Allocator {
     private final RandomGenerator random;
     private final LongSupplier clockNanos;
     private final UnownedUses unowned;
+    private final SpaceRequests requests;
     private Repair repair;
     private Safeguards safeguards;
     private final Containers containers = new Containers();
@@ -55,13 +56,12 @@ public final class Allocator {
         this.election = new Election(estate, messenger, this::ringUpdated);
         this.departure = new Departure(estate, messenger);
         this.unowned = new UnownedUses(estate, messenger, election, clockNanos);
+        this.requests = new SpaceRequests(estate, messenger, random, clockNanos);
         this.operations = new Operations(estate, election::begin);
         estate.journal().onFailure(cause -> operations.refuseAll(IpamException.unsaved(cause)));
     }
 
-    /**
-     * Begins, now that something can be sent. If the seeds are given, this makes the first ring.
-     */
+    /** Begins, now that something can be sent. With seeds, this makes the first ring. */
     void start(GossipSender sender) {
         messenger.sender(sender);
         IpamInit init = estate.config().init();
@@ -89,7 +89,7 @@ public final class Allocator {
     }
 
     RingJoin ringJoin(ControlLoop loop) {
-        return new RingJoin(this, estate, messenger, election, loop, random);
+        return new RingJoin(this, estate, messenger, election, requests, loop, random);
     }
 
     IpamChannel channel() {
@@ -110,7 +110,7 @@ public final class Allocator {
     public CompletableFuture<Cidr> allocate(String ident, Cidr subnet, boolean isContainer) {
         AllocateOperation operation =
                 new AllocateOperation(
-                        estate, messenger, election, unowned, random, ident, subnet, isContainer);
+                        estate, requests, election, unowned, ident, subnet, isContainer);
         return begin(ident, operation, () -> operations.begin(operation), operation.answer());
     }
 
@@ -168,9 +168,7 @@ public final class Allocator {
         return safeguards.formerRange();
     }
 
-    /**
-     * Whether the saved state is still being compared with the peers', which takes 10 s at most.
-     */
+    /** Whether the saved state is still being compared with the peers', for 10 s at most. */
     public boolean isChecking() {
         return estate.gate().isChecking();
     }
@@ -391,10 +389,7 @@ public final class Allocator {
                 .build(election.isWaiting(), claims, operations.waitingAllocations());
     }
 
-    /**
-     * Called every few seconds to try again what waits, and to take addresses of ended containers
-     * back.
-     */
+    /** Called every few seconds: retries what waits, and frees ended containers' addresses. */
     void tick() {
         event(() -> {
             election.tick();
@@ -453,6 +448,7 @@ public final class Allocator {
     /** Called when the owner of addresses does not give them away. */
     void denied(PeerName owner, AddressRange range) {
         boolean settles = unowned.denied(owner, range);
+        settles |= requests.denied(owner, range);
         operations.denied(owner, range);
         if (settles) {
             retry();

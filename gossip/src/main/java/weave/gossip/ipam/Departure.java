@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import weave.core.peer.PeerName;
+import weave.gossip.membership.Member;
 import weave.gossip.text.PlainText;
 
 /**
@@ -90,7 +91,11 @@ final class Departure {
         estate.ring().entries().forEach(entry -> owners.add(entry.peer()));
         List<PeerName> others = new ArrayList<>(estate.nicknames().keySet());
         Predicate<PeerName> reachable = estate.mesh()::isReachable;
-        return first(owners, reachable)
+        // An ephemeral heir would strand the ranges until it expires.
+        Predicate<PeerName> permanent =
+                peer -> estate.members().holderOf(peer).filter(Member::isEphemeral).isEmpty();
+        return first(owners, reachable.and(permanent))
+                .or(() -> first(owners, reachable))
                 .or(() -> first(others, reachable))
                 .or(() -> first(owners, peer -> true))
                 .or(() -> first(others, peer -> true));

@@ -3,6 +3,7 @@ package weave.gossip.ipam;
 import java.util.List;
 import java.util.Map;
 import weave.core.peer.PeerName;
+import weave.gossip.membership.Member;
 
 /** Brings a first ring about: by a vote, or by asking others for one if we do not vote. */
 final class Election {
@@ -60,6 +61,19 @@ final class Election {
     void awaitsJoin(boolean value) {
         awaitsJoin = value;
         resume();
+    }
+
+    /** Whether this member waits for the network's ring, or to hear that there is none. */
+    boolean awaitsMembers() {
+        return estate.needsAllMembers() && !estate.gate().hasHeardMembers();
+    }
+
+    /** Whether no other ring can exist, or come of a vote that is under way. */
+    boolean mayAdopt() {
+        int voters = estate.paxos().known().size();
+        return estate.gate().mayVote()
+                && !isJoining()
+                && (voters <= 1 || voters < estate.paxos().quorum());
     }
 
     /** Starts what had to be deferred, if it may start by now. */
@@ -131,8 +145,33 @@ final class Election {
 
     private int quorum() {
         IpamInit init = estate.config().init();
+        if (estate.needsAllMembers()) {
+            // Each member has other direct peers, so majorities of those need not overlap.
+            long members = estate.members().live().filter(this::mayBeElector).count();
+            long strangers =
+                    estate.others().all().stream()
+                            .filter(it -> estate.members().holderOf(it.origin()).isEmpty())
+                            .filter(it -> isElector(it.origin()))
+                            .count();
+            return Math.max((int) (members + strangers), init.count()) / 2 + 1;
+        }
         int voters = init.count() == 0 ? estate.mesh().voters() : init.count();
         return voters == 0 ? 0 : voters / 2 + 1;
+    }
+
+    private boolean mayBeElector(Member member) {
+        PeerName name = member.name();
+        return name.equals(estate.self()) || !estate.mesh().isReachable(name) || isElector(name);
+    }
+
+    /** A peer without a usage record runs without IPAM. An observer votes only if all are. */
+    private boolean isElector(PeerName peer) {
+        boolean areAllObservers = estate.config().init().mode() == IpamInit.Mode.OBSERVER;
+        return estate.mesh().isReachable(peer)
+                && estate.others()
+                        .of(peer)
+                        .filter(it -> areAllObservers || !it.has(UsageRecord.IS_OBSERVER))
+                        .isPresent();
     }
 
     private void propose() {
@@ -154,6 +193,7 @@ final class Election {
      * issuer, so its quorum need not overlap that of another new host.
      */
     private boolean isJoining() {
-        return estate.gate().isJoining() || estate.recovery().isJoining();
+        return estate.gate().isJoining()
+                || (estate.needsAllMembers() ? awaitsMembers() : estate.recovery().isJoining());
     }
 }

@@ -21,6 +21,7 @@ final class Estate {
     private static final int NICKNAMES_MAX = 8192;
 
     private final IpamMesh mesh;
+    private final MemberView members;
     private final Space space = new Space();
     private final Claims claims = new Claims();
     private final LocalUses uses = new LocalUses(claims);
@@ -51,6 +52,7 @@ final class Estate {
     Estate(IpamConfig config, IpamMesh mesh, IpamStore store, SavedIpam saved) {
         this.config = config;
         this.mesh = mesh;
+        this.members = new MemberView(mesh);
         this.gate = new AllocationGate(mesh);
         replaceRing(saved.ring());
         this.voter = saved.voter();
@@ -72,8 +74,10 @@ final class Estate {
                 inventory.addresses().values().stream()
                         .flatMap(List::stream)
                         .anyMatch(cidr -> universe().contains(cidr.number()));
-        if (ring.isEmpty() && (inventory.isStateLost() || hasUnknownAddresses)) {
-            recovery(new Recovery(true, List.of()));
+        // A state file that was deleted or rolled back before a reboot leaves no other trace.
+        boolean hasOtherMembers = members.live().anyMatch(it -> !it.name().equals(self()));
+        if (ring.isEmpty() && (inventory.isStateLost() || hasUnknownAddresses || hasOtherMembers)) {
+            recovery(new Recovery(true, List.of(), recovery.isJoining(), List.of()));
         }
         if (inventory.isStateLost()) {
             lostReservations.suspect(config.universe());
@@ -90,6 +94,10 @@ final class Estate {
 
     IpamMesh mesh() {
         return mesh;
+    }
+
+    MemberView members() {
+        return members;
     }
 
     AddressRange universe() {
@@ -219,6 +227,13 @@ final class Estate {
         return known;
     }
 
+    /** Whether this member has no ring, and may create one only if no other member has any. */
+    boolean needsAllMembers() {
+        return ring.isEmpty()
+                && members.isMember()
+                && (members.hasJoined() || recovery.mustHearAll());
+    }
+
     /** Takes another ring; our space follows it. */
     void ring(Ring changed) {
         if (!changed.equals(ring)) {
@@ -270,6 +285,7 @@ final class Estate {
         replaceRing(Ring.empty(universe(), self()));
         recovery = new Recovery(hadPeers, List.of());
         gate.mayVote(!hadPeers);
+        gate.hasHeardMembers(false);
         conflicts.clear();
         forgetElection();
         spaceFollowsRing();
@@ -306,7 +322,8 @@ final class Estate {
         return address;
     }
 
-    private void withholdFrom(PeerName recipient) {
+    /** Keeps the addresses that a peer must not get out of the next allocation or grant. */
+    void withholdFrom(PeerName recipient) {
         space.withhold(
                 restrictions().withheldFrom(recipient),
                 mesh.inheritanceQuarantine().addresses(),
@@ -381,22 +398,6 @@ final class Estate {
             }
             journal.changed();
         }
-    }
-
-    /** Gives a block from a range to another peer; empty if there is none to give. */
-    AddressRange donate(AddressRange from, PeerName to) {
-        withholdFrom(to);
-        if (gate.isClosed() || journal.trouble().isPresent()) {
-            return new AddressRange(0, 0);
-        }
-        AddressRange given =
-                from.size() == 1 && excluded.mayGrant(from.start(), to)
-                        ? from
-                        : space.donate(from.intersection(universe()));
-        if (!given.isEmpty()) {
-            ring(ring.grant(given, to));
-        }
-        return given;
     }
 
     /** Makes another peer the owner of all our addresses. */

@@ -85,7 +85,8 @@ final class ExcludedAddresses {
             for (long address : other.excluded()) {
                 if (mayGrant(address, other.origin()) && !local().contains(address)) {
                     AddressRange wanted = AddressRange.of(address);
-                    isChanged |= !estate.donate(wanted, other.origin()).isEmpty();
+                    isChanged |=
+                            !new Donations(estate).donate(wanted, other.origin(), false).isEmpty();
                 }
             }
         }

@@ -11,11 +11,13 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipChannel;
 import weave.gossip.channel.GossipSender;
 import weave.gossip.gob.GobException;
 import weave.gossip.mesh.Cancellable;
 import weave.gossip.mesh.ControlLoop;
+import weave.gossip.mesh.MeshRouter;
 
 /**
  * Connects address management to a mesh: reads what was saved, registers the channels, and calls
@@ -29,9 +31,11 @@ public final class Ipam {
     private final Allocator allocator;
     private final Safeguards safeguards;
     private final RingJoin join;
+    private final Estate estate;
     private Cancellable nextTick = () -> {};
 
-    private Ipam(ControlLoop loop, Allocator allocator, Safeguards safeguards) {
+    private Ipam(ControlLoop loop, Estate estate, Allocator allocator, Safeguards safeguards) {
+        this.estate = estate;
         this.safeguards = safeguards;
         this.loop = loop;
         this.allocator = allocator;
@@ -112,7 +116,7 @@ public final class Ipam {
         Safeguards safeguards = allocator.safeguards(config, loop, clock.millis());
         // First, so that a new neighbour gets our record before our ring.
         safeguards.register(channels);
-        Ipam ipam = new Ipam(loop, allocator, safeguards);
+        Ipam ipam = new Ipam(loop, estate, allocator, safeguards);
         Repair repair = new Repair(allocator, estate, loop, random);
         repair.sender(channels.apply(Repair.NAME, repair));
         allocator.repair(repair);
@@ -125,6 +129,21 @@ public final class Ipam {
         return ipam;
     }
 
+    /**
+     * Has an administrator end the membership of its absent ephemeral hosts, and reclaim their
+     * ranges. Called once on every host, on the control loop.
+     *
+     * @param ipam empty on a host without IPAM
+     * @return stops it
+     */
+    public static Cancellable expireHosts(MeshRouter mesh, ControlLoop loop, Optional<Ipam> ipam) {
+        HostExpiry expiry =
+                new HostExpiry(
+                        mesh, loop, ipam.map(it -> new HostExpiry.Ranges(it.allocator, it.estate)));
+        expiry.start();
+        return expiry::stop;
+    }
+
     public Allocator allocator() {
         return allocator;
     }
@@ -135,13 +154,33 @@ public final class Ipam {
     }
 
     /**
-     * Checks this host against another's {@link #describeRing}. Unless it keeps its ring, it then
+     * Checks this host against another's {@link #describeRing}. Unless it is on that ring, it
      * allocates nothing until the join is completed or cancelled, or a minute has passed.
      *
      * @return why it cannot join, with the remedy
      */
     public Optional<String> prepareJoin(byte[] ring) {
         return join.prepare(ring);
+    }
+
+    /** What this host sends with its request for a certificate, after {@link #prepareJoin}. */
+    public byte[] offerRing(PeerName issuer) {
+        return join.offer(issuer);
+    }
+
+    /** Whether the issuer may admit a host with this {@link #offerRing}. Changes nothing. */
+    public boolean acceptsOffer(byte[] offer) {
+        return join.offers().fits(offer);
+    }
+
+    /**
+     * Gives an issuer without a ring one. Called in the same step as {@link #acceptsOffer}, when
+     * the certificate has been issued.
+     *
+     * @param offer empty if the host has sent none
+     */
+    public void joinAdmitted(byte[] offer) {
+        join.offers().admitted(offer);
     }
 
     public void cancelJoin() {
@@ -160,6 +199,15 @@ public final class Ipam {
     /** Whether this host has joined, and still waits for the ring or for a part of it. */
     public boolean isJoinPending() {
         return join.isPending();
+    }
+
+    /**
+     * The peer whose current nickname this is; empty if there is none.
+     *
+     * @throws IpamException if it is also another peer's current or certified nickname
+     */
+    public Optional<PeerName> findPeer(String nickname) throws IpamException {
+        return new PeerLookup(estate).find(nickname);
     }
 
     /** Ends: nothing is tried again any more. Called on the control loop. */

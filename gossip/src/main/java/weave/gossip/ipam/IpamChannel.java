@@ -39,9 +39,14 @@ final class IpamChannel implements GossipChannel {
         }
         byte[] body = Arrays.copyOfRange(data, 1, data.length);
         switch (data[0]) {
-            case IpamMessenger.SPACE_REQUEST -> {
+            case IpamMessenger.SPACE_REQUEST, IpamMessenger.BLOCK_REQUEST -> {
                 AddressRange wanted = range(body);
-                allocator.event(() -> spaceRequested(source, wanted));
+                // A member that runs an older version asks for the whole subnet.
+                boolean isBlock =
+                        data[0] == IpamMessenger.BLOCK_REQUEST
+                                || (wanted.equals(estate.config().defaultSubnet().range())
+                                        && estate.members().holderOf(source).isPresent());
+                allocator.event(() -> spaceRequested(source, wanted, isBlock));
             }
             case IpamMessenger.RING_UPDATE -> heard(source, body);
             case IpamMessenger.SPACE_REQUEST_DENIED -> {
@@ -109,7 +114,8 @@ final class IpamChannel implements GossipChannel {
         }
     }
 
-    private void merge(Ring theirs) {
+    /** Merges a whole ring, and notes or settles the conflict with its teller. */
+    void merge(Ring theirs) {
         RingMerge.Result result = RingMerge.merge(estate.ring(), theirs, estate::isAnyInUse);
         PeerName teller = theirs.self();
         boolean isAgreed =
@@ -190,12 +196,12 @@ final class IpamChannel implements GossipChannel {
                 + ", which this host owns";
     }
 
-    private void spaceRequested(PeerName asker, AddressRange wanted) {
+    private void spaceRequested(PeerName asker, AddressRange wanted, boolean isBlock) {
         if (estate.ring().isEmpty()) {
             return;
         }
         Ring before = estate.ring();
-        if (!estate.donate(wanted, asker).isEmpty()) {
+        if (!new Donations(estate).donate(wanted, asker, isBlock).isEmpty()) {
             allocator.sendUsage(asker);
             messenger.broadcastChanges(before);
         } else if (!estate.gate().isClosed() && !estate.excluded().hasMoved(wanted, asker)) {

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import weave.core.peer.PeerName;
+import weave.gossip.membership.Membership;
 
 /** All that address management needs to know of the mesh. Called on the control loop only. */
 public interface IpamMesh {
@@ -45,6 +46,12 @@ public interface IpamMesh {
     /** The configured peers that the mesh does not reach, as they were given. */
     default List<String> missingPeers() {
         return List.of();
+    }
+
+    /** This host's membership; empty if it has none. For weaved and weave-bench only. */
+    @SuppressWarnings("exports")
+    default Optional<Membership> membership() {
+        return Optional.empty();
     }
 
     /** Delays the reuse of freed addresses; always the same instance. */

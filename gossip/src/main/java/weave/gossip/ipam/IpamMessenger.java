@@ -20,6 +20,7 @@ import weave.gossip.channel.Shortened;
  *
  * <pre>
  *   unicast   | kind (1) | gob |     kind 0: a range, asked for   1: state   2: a range, denied
+ *                                    kind 3: a range, of which one block is asked for
  *   others    | gob: state |
  * </pre>
  */
@@ -27,6 +28,7 @@ final class IpamMessenger {
     static final int SPACE_REQUEST = 0;
     static final int RING_UPDATE = 1;
     static final int SPACE_REQUEST_DENIED = 2;
+    static final int BLOCK_REQUEST = 3;
 
     /**
      * The most messages that are passed on as they came while the disk is slow; with more, the
@@ -60,6 +62,12 @@ final class IpamMessenger {
     void requestSpace(PeerName owner, AddressRange wanted) {
         estate.journal()
                 .then(() -> sender.unicast(owner, of(SPACE_REQUEST, IpamCodec.encode(wanted))));
+    }
+
+    /** Only for an owner with {@link UsageRecord#GRANTS_BLOCKS}: the kind would crash Weave Net. */
+    void requestBlock(PeerName owner, AddressRange subnet) {
+        estate.journal()
+                .then(() -> sender.unicast(owner, of(BLOCK_REQUEST, IpamCodec.encode(subnet))));
     }
 
     /** Asks a peer for its ring, as an observer does. An elector without one starts a vote. */

@@ -82,7 +82,8 @@ final class OwnUsage {
                 | (estate.ring().isEmpty() && estate.gate().missesPeers()
                         ? UsageRecord.MISSES_PEERS
                         : 0)
-                | (isObserver ? UsageRecord.IS_OBSERVER : 0);
+                | (isObserver ? UsageRecord.IS_OBSERVER : 0)
+                | UsageRecord.GRANTS_BLOCKS;
     }
 
     private Map<Long, String> holdersOfDuplicates(Restrictions now) {

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import weave.core.peer.PeerName;
+import weave.gossip.membership.Member;
 import weave.gossip.mesh.Cancellable;
 import weave.gossip.mesh.ControlLoop;
 
@@ -23,7 +25,8 @@ import weave.gossip.mesh.ControlLoop;
  *   no ring anywhere   after lost state, no vote for 10 s and until all have answered
  * </pre>
  *
- * The known peers are the direct peers, the owners in the ring and all that are reachable.
+ * The known peers are the direct peers, the owners in the ring and all that are reachable. While a
+ * member has no ring, all members are known peers too; one that has joined always waits for them.
  */
 final class PeerCheck {
     private static final Logger LOG = System.getLogger(Allocator.LOGGER);
@@ -52,6 +55,7 @@ final class PeerCheck {
     private final long startNanos;
     private long id;
     private long sinceNanos;
+    private boolean isPolling = true;
     private Cancellable poll = () -> {};
 
     private record Query(long firstNanos, long lastNanos) {}
@@ -86,7 +90,22 @@ final class PeerCheck {
         answered.clear();
         queries.clear();
         sinceNanos = loop.nanoTime();
+        isPolling = true;
         schedule(0);
+    }
+
+    /** Begins to query the members if this host has become one without a ring. */
+    void tick() {
+        if (!isPolling && isPending()) {
+            restart();
+        }
+    }
+
+    /** Whether this peer has no ring, and may not create one yet. */
+    boolean awaitsRing() {
+        return estate.ring().isEmpty()
+                && (!estate.gate().mayVote()
+                        || (estate.needsAllMembers() && !estate.gate().hasHeardMembers()));
     }
 
     /** Notes a peer's ring. From an older router that is all the answer there will be. */
@@ -106,7 +125,8 @@ final class PeerCheck {
             query();
             evaluate();
         }
-        if (isPending()) {
+        isPolling = isPending();
+        if (isPolling) {
             schedule(hasWaited() ? SLOW_POLL_NANOS : FAST_POLL_NANOS);
         }
     }
@@ -117,7 +137,7 @@ final class PeerCheck {
 
     /** Whether the bounded wait is over. */
     boolean hasWaited() {
-        return loop.nanoTime() - sinceNanos >= WAIT_NANOS;
+        return isPolling && loop.nanoTime() - sinceNanos >= WAIT_NANOS;
     }
 
     /** The known peers that have not answered, for messages. */
@@ -126,6 +146,10 @@ final class PeerCheck {
         Set<PeerName> known = estate.ring().owners();
         known.addAll(estate.mesh().peers());
         known.stream().filter(this::isSilent).map(estate::display).forEach(silent::add);
+        silentMembers()
+                .filter(it -> !known.contains(it.name()))
+                .map(Member::label)
+                .forEach(silent::add);
         silent.addAll(estate.mesh().missingPeers());
         for (UsageRecord other : reachableRecords()) {
             if (estate.ring().isEmpty() && other.has(UsageRecord.MISSES_PEERS)) {
@@ -138,7 +162,7 @@ final class PeerCheck {
     private boolean isPending() {
         return estate.gate().isChecking()
                 || !estate.recovery().unverified().isEmpty()
-                || estate.ring().isEmpty() && !estate.gate().mayVote();
+                || awaitsRing();
     }
 
     private void schedule(long delayNanos) {
@@ -195,6 +219,9 @@ final class PeerCheck {
     /** If all hosts were moved at once as observers, none has a ring and none would ever vote. */
     private void allowVote() {
         if (!estate.paxos().isElector()) {
+            if (!estate.recovery().mustHearAll()) {
+                return;
+            }
             List<UsageRecord> others = reachableRecords();
             boolean areAllObservers =
                     !others.isEmpty()
@@ -208,6 +235,7 @@ final class PeerCheck {
             estate.becomeElector();
         }
         estate.gate().mayVote(true);
+        estate.gate().hasHeardMembers(true);
         allocator.retry();
     }
 
@@ -218,7 +246,15 @@ final class PeerCheck {
                 && (!mesh.inherits() || !answered.isEmpty() || !sentRing.isEmpty())
                 && mesh.peers().stream().noneMatch(this::isSilent)
                 && estate.owners().stream().noneMatch(this::isSilent)
+                && silentMembers().findAny().isEmpty()
                 && mesh.missingPeers().isEmpty();
+    }
+
+    /** Without a ring, any member may be an owner. */
+    private Stream<Member> silentMembers() {
+        return estate.needsAllMembers()
+                ? estate.members().live().filter(it -> isSilent(it.name()))
+                : Stream.empty();
     }
 
     private boolean isSilent(PeerName peer) {

@@ -21,6 +21,13 @@ final class ProblemFinder {
     private static final int LISTED_MAX = UsageMessage.HOLDERS_MAX;
 
     private static final String REPAIR = "weave ipam check, then weave ipam repair";
+    private static final String FIND_PEERS =
+            "start weaved there; if a host was removed permanently, weave forget its address here,"
+                    + " and weave rmpeer its name on a host that has the ring";
+    private static final String FIND_MEMBERS =
+            "start weaved there, or weave connect to the address of any running member; if a host"
+                    + " was removed permanently, weave revoke it on an administrator, and weave"
+                    + " forget its address here";
 
     private final Estate estate;
     private final UnownedUses unowned;
@@ -154,7 +161,7 @@ final class ProblemFinder {
     }
 
     private Optional<IpamProblem> hold() {
-        boolean hasNoRing = estate.ring().isEmpty() && !estate.gate().mayVote();
+        boolean hasNoRing = check.awaitsRing();
         List<AddressRange> unverified = estate.recovery().unverified();
         if (!hasNoRing && unverified.isEmpty() || !check.hasWaited()) {
             return Optional.empty();
@@ -173,9 +180,7 @@ final class ProblemFinder {
                         ("this host started without a saved ring, so %s allocated without a"
                                         + " response from %s")
                                 .formatted(held, Phrases.list(silent)),
-                        "start weaved there; if a host was removed permanently, weave forget its"
-                                + " address here, and weave rmpeer its name on a host that has the"
-                                + " ring"));
+                        estate.needsAllMembers() ? FIND_MEMBERS : FIND_PEERS));
     }
 
     private IpamProblem yielded(Recovery.Yielded held) {

@@ -2,15 +2,12 @@ package weave.gossip.ipam;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import weave.core.peer.PeerName;
-import weave.gossip.gob.GobException;
 import weave.gossip.mesh.Cancellable;
 import weave.gossip.mesh.ControlLoop;
 
@@ -19,21 +16,18 @@ import weave.gossip.mesh.ControlLoop;
  * one.
  *
  * <pre>
- *   issuer   describe   sends its ring; without one, it creates none until the host has arrived
- *   host     prepare    refuses, or drops an unused ring of its own and stops allocating
- *            complete   requests the ring instead of proposing one, and then a part of it
+ *   issuer   describe   sends its ring, and changes nothing
+ *   host     prepare    refuses, or pauses allocation unless it is on that ring already
+ *            offer      tells the issuer which ring it brings; see {@link RingOffer}
+ *            complete   drops an unused ring of its own, and requests the ring and a block of it
  * </pre>
  */
 final class RingJoin {
     private static final Logger LOG = System.getLogger(Allocator.LOGGER);
 
-    /** A larger ring is described by its seeds, because a fact and a form have 64 KB. */
-    private static final int DESCRIPTION_MAX = 40_000;
-
     /** Ends the hold of a command that was killed. */
     private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    private static final long ARRIVAL_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int SPACE_POLLS_MAX = 60;
     private static final String DETACH =
@@ -42,11 +36,11 @@ final class RingJoin {
     private final Allocator allocator;
     private final Estate estate;
     private final IpamMessenger messenger;
-    private final Election election;
+    private final SpaceRequests requests;
+    private final RingOffer offers;
     private final ControlLoop loop;
     private final RandomGenerator random;
     private Cancellable holdEnd = () -> {};
-    private Cancellable arrivalEnd = () -> {};
     private Cancellable poll = () -> {};
     private int spacePollsLeft;
 
@@ -55,12 +49,14 @@ final class RingJoin {
             Estate estate,
             IpamMessenger messenger,
             Election election,
+            SpaceRequests requests,
             ControlLoop loop,
             RandomGenerator random) {
         this.allocator = allocator;
         this.estate = estate;
         this.messenger = messenger;
-        this.election = election;
+        this.requests = requests;
+        this.offers = new RingOffer(allocator, estate, messenger, election, loop);
         this.loop = loop;
         this.random = random;
         if (estate.recovery().isJoining()) {
@@ -68,38 +64,44 @@ final class RingJoin {
         }
     }
 
-    /** One byte, which is 1 if this peer has a ring or would create one, and then the ring. */
+    RingOffer offers() {
+        return offers;
+    }
+
+    /** This peer's ring, as a {@link RingDescription}. */
     byte[] describe() {
-        Ring ring = estate.journal().durable().ring();
-        if (estate.ring().isEmpty()) {
-            election.awaitsJoin(true);
-            arrivalEnd.cancel();
-            arrivalEnd = after(ARRIVAL_NANOS, () -> election.awaitsJoin(false));
-        } else if (ring.isEmpty()) {
-            ring = estate.ring();
+        Ring durable = estate.journal().durable().ring();
+        return RingDescription.encode(
+                durable.isEmpty() ? estate.ring() : durable, estate.paxos().isElector());
+    }
+
+    /**
+     * The ring that this host keeps. An issuer without one gets half of the free space in it, so
+     * that it can allocate even if this host never connects. Nothing is granted here yet.
+     */
+    byte[] offer(PeerName issuer) {
+        Ring ring = isUnused() ? Ring.empty(estate.universe(), estate.self()) : estate.ring();
+        Space spare = new Space();
+        spare.add(estate.space().free());
+        AddressRange share = spare.donate(estate.universe());
+        if (!ring.isEmpty() && !share.isEmpty()) {
+            // The transfer makes the share newer than any change that this host makes meanwhile.
+            ring = ring.grant(share, issuer).transfer(issuer, issuer);
         }
-        byte[] gob = IpamCodec.encode(IpamCodec.RING, ring);
-        if (gob.length > DESCRIPTION_MAX) {
-            gob = IpamCodec.encode(IpamCodec.RING, ring.with(List.of()));
-        }
-        byte[] description = new byte[1 + gob.length];
-        description[0] = (byte) (exists(ring) || estate.paxos().isElector() ? 1 : 0);
-        System.arraycopy(gob, 0, description, 1, gob.length);
-        return description;
+        return RingDescription.encode(ring, false);
     }
 
     /** Why this host cannot join, with the remedy; nothing has changed then. */
     Optional<String> prepare(byte[] description) {
-        Optional<Ring> theirs = decode(description);
+        Optional<Ring> theirs = RingDescription.decode(description);
         if (theirs.isEmpty()) {
             return Optional.of("the issuer's address ring cannot be read; upgrade weaved here");
         }
         Optional<String> objection = objection(theirs.get());
-        if (objection.isEmpty()) {
-            allocator.event(() -> {
-                dropUnusedRing();
-                holdWithoutRing();
-            });
+        boolean isOnRing =
+                isShared() && !estate.ring().isEmpty() && RingDescription.exists(theirs.get());
+        if (objection.isEmpty() && !isOnRing) {
+            hold();
         }
         return objection;
     }
@@ -121,9 +123,9 @@ final class RingJoin {
         }
         CompletableFuture<Void> saved = new CompletableFuture<>();
         allocator.event(() -> {
-            if (estate.ring().isEmpty() && description[0] == 1) {
-                estate.recovery(estate.recovery().joining());
-            }
+            enter(
+                    RingDescription.decode(description).orElseThrow(),
+                    RingDescription.promisesRing(description));
             estate.journal().thenAnyway(() -> saved.complete(null));
         });
         cancel();
@@ -134,26 +136,13 @@ final class RingJoin {
     /** Whether this host still waits for the ring, or for its first part of it. */
     boolean isPending() {
         return estate.recovery().isJoining()
-                || (spacePollsLeft > 0 && estate.owned().isEmpty() && donor().isPresent());
+                || (spacePollsLeft > 0 && estate.owned().isEmpty() && hasDonor());
     }
 
     void stop() {
         holdEnd.cancel();
-        arrivalEnd.cancel();
+        offers.stop();
         poll.cancel();
-    }
-
-    private static Optional<Ring> decode(byte[] description) {
-        try {
-            byte[] gob = Arrays.copyOfRange(description, 1, description.length);
-            return Optional.of(IpamCodec.decode(IpamCodec.RING, gob)).filter(Ring::isConsistent);
-        } catch (GobException | IllegalArgumentException _) {
-            return Optional.empty();
-        }
-    }
-
-    private static boolean exists(Ring ring) {
-        return !ring.isEmpty() || !ring.seeds().isEmpty();
     }
 
     private Optional<String> objection(Ring theirs) {
@@ -165,7 +154,7 @@ final class RingJoin {
                                     theirs.universe().cidrs().getFirst(),
                                     estate.config().universe()));
         }
-        if (!exists(theirs)) {
+        if (!RingDescription.exists(theirs)) {
             return Optional.empty();
         }
         Ring ours = estate.ring();
@@ -212,20 +201,26 @@ final class RingJoin {
         return estate.mesh().peers().size() > 1 || !estate.knownPeers().isEmpty();
     }
 
-    /** An issuer without a ring adopts one that is in use here. */
-    private void dropUnusedRing() {
-        boolean isUnused = !isShared() && firstUse(List.of(estate.universe())).isEmpty();
-        if (!estate.ring().isEmpty() && isUnused) {
+    private boolean isUnused() {
+        return !isShared() && firstUse(List.of(estate.universe())).isEmpty();
+    }
+
+    private void hold() {
+        estate.gate().joining(true);
+        holdEnd.cancel();
+        holdEnd = loop.schedule(HOLD_NANOS, this::cancel);
+    }
+
+    /** Takes the share that the issuer has adopted, before this host can allocate from it. */
+    private void enter(Ring theirs, boolean isPromised) {
+        if (!estate.ring().isEmpty() && isUnused()) {
             LOG.log(Level.INFO, "IPAM: dropping this host's unused ring to join a network");
             estate.changeRange(estate.config());
         }
-    }
-
-    private void holdWithoutRing() {
-        if (estate.ring().isEmpty()) {
-            estate.gate().joining(true);
-            holdEnd.cancel();
-            holdEnd = loop.schedule(HOLD_NANOS, this::cancel);
+        if (!estate.ring().isEmpty() && !theirs.isEmpty()) {
+            allocator.channel().merge(theirs);
+        } else if (estate.ring().isEmpty() && isPromised) {
+            estate.recovery(estate.recovery().joining());
         }
     }
 
@@ -246,18 +241,15 @@ final class RingJoin {
         } else if (--spacePollsLeft <= 0 || !estate.owned().isEmpty()) {
             spacePollsLeft = 0;
             return;
-        } else if (!estate.gate().isClosed()) {
-            donor().ifPresent(it ->
-                    messenger.requestSpace(it, estate.config().defaultSubnet().range()));
+        } else {
+            requests.request(estate.config().defaultSubnet().range());
         }
         poll = after(POLL_NANOS, this::poll);
     }
 
-    private Optional<PeerName> donor() {
-        return estate.ring().donors(estate.config().defaultSubnet().range()).entrySet().stream()
-                .filter(it -> estate.mesh().isReachable(it.getKey()))
-                .max(Map.Entry.comparingByValue())
-                .map(Map.Entry::getKey);
+    private boolean hasDonor() {
+        return estate.ring().donors(estate.config().defaultSubnet().range()).keySet().stream()
+                .anyMatch(estate.mesh()::isReachable);
     }
 
     private Cancellable after(long nanos, Runnable work) {

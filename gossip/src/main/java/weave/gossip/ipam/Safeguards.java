@@ -75,6 +75,7 @@ final class Safeguards {
     void tick() {
         estate.others().sweep(estate.mesh()::isReachable, estate.owners());
         channel.sweep();
+        check.tick();
         yielded.tick();
         estate.lostReservations().tick();
         problems.tick();

@@ -1,6 +1,7 @@
 package weave.gossip.ipam;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -84,6 +85,15 @@ final class Space {
         }
         free.remove(best);
         return best;
+    }
+
+    /** Takes out one of the blocks, or what {@link #donate} gives if that is less. */
+    AddressRange donateBlock(AddressRange within, Blocks blocks) {
+        Optional<AddressRange> block =
+                blocks.choose(AddressSet.of(available(within)))
+                        .filter(it -> it.size() <= freeCount(within) / 2);
+        block.ifPresent(free::remove);
+        return block.orElseGet(() -> donate(within));
     }
 
     long freeCount(AddressRange within) {

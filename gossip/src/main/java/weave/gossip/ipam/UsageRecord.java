@@ -12,7 +12,8 @@ import weave.core.peer.PeerName;
  * @param version grows with every change, also across restarts
  * @param rank the binary logarithm of the number of owners in its ring, plus 1; 0 without a ring,
  *     and at most 1 without ranges
- * @param flags {@link #HAS_WORKLOADS}, {@link #MISSES_PEERS} and {@link #IS_OBSERVER}
+ * @param flags {@link #HAS_WORKLOADS}, {@link #MISSES_PEERS}, {@link #IS_OBSERVER} and {@link
+ *     #GRANTS_BLOCKS}
  * @param ranges the ranges that it allocates from
  * @param addresses the addresses in use on its host
  * @param excluded the addresses that no container of any host may get
@@ -38,6 +39,9 @@ record UsageRecord(
 
     /** It was started with {@code --ipalloc-init=observer}. */
     static final int IS_OBSERVER = 4;
+
+    /** It understands the request for one of the {@link Blocks}. */
+    static final int GRANTS_BLOCKS = 8;
 
     UsageRecord {
         ranges = List.copyOf(ranges);

@@ -112,6 +112,7 @@ final class RememberedMembers {
         long self = parts.config().name().value();
         parts.members().neighbours().stream()
                 .filter(it -> it.key().isPresent() && !entries.containsKey(it.name()))
+                .filter(it -> isPermanent(it.name()))
                 .map(it -> connector.connectionTo(it.name()))
                 .flatMap(Optional::stream)
                 .filter(it -> it.path() != PathKind.PUNCHED)
@@ -120,6 +121,15 @@ final class RememberedMembers {
                                 .thenComparingLong(it -> Mixing.mix(self, it.remoteName().value())))
                 .limit(room)
                 .forEach(this::note);
+    }
+
+    /** An ephemeral host would be dialled long after it has gone. An unlisted one may be such. */
+    private boolean isPermanent(PeerName name) {
+        return parts.members()
+                .current()
+                .flatMap(own -> own.roster().holderOf(name))
+                .filter(it -> !it.isEphemeral())
+                .isPresent();
     }
 
     /** In an arranged connection, the dialler's role does not say who has dialled. */

@@ -57,6 +57,7 @@ public final class StateStore {
     private volatile String writeFailure;
 
     private Runnable failureListener = () -> {};
+    private Runnable writeListener = () -> {};
     private boolean defersFailures;
     private boolean isDamagedFileInPlace;
     private boolean isReleased;
@@ -135,6 +136,11 @@ public final class StateStore {
     /** Sets a listener that runs whenever a write fails. It must not block. */
     public synchronized void onWriteFailure(Runnable listener) {
         failureListener = listener;
+    }
+
+    /** Sets a listener that runs after each successful write, before that returns. */
+    public synchronized void onWritten(Runnable listener) {
+        writeListener = listener;
     }
 
     /** Blocks until {@link #writeFailure()} is present, and returns it. */
@@ -282,6 +288,9 @@ public final class StateStore {
             }
         }
         entries = changed;
+        if (writeFailure == null) {
+            writeListener.run();
+        }
     }
 
     /** The kernel's reason, which some exceptions carry only in their type. */

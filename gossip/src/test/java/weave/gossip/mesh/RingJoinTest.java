@@ -115,6 +115,7 @@ class RingJoinTest {
         SimulatedHost issuer = host("consensus");
         SimulatedHost joiner = host("consensus");
         attach(joiner, "running");
+        issuer.daemon.ipam().joinAdmitted(joiner.daemon.ipam().offerRing(issuer.daemon.name()));
         byte[] ring = issuer.daemon.ipam().describeRing();
         CompletableFuture<Cidr> racing = issuer.attach("racing");
         loop.runSeconds(2);

@@ -3,6 +3,7 @@ package weave.tools.cli;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import weave.tools.cli.command.ExitStatus;
 import weave.tools.cli.command.Subcommand;
@@ -13,10 +14,18 @@ import weave.tools.cli.command.Subcommand;
         description = {
             "Reclaims the IP address ranges of permanently removed peers.",
             "",
-            "Run it on one host only."
+            "Run it on one host only: in a network of members, on an administrator."
         },
-        footer = {"", "Examples:", "  weave rmpeer host4", "  weave rmpeer 7a:2f:9e:01:02:03"})
+        footer = {
+            "",
+            "Examples:",
+            "  weave rmpeer host4",
+            "  weave rmpeer --force 7a:2f:9e:01:02:03"
+        })
 final class RmpeerCommand extends Subcommand {
+    @Option(names = "--force", description = "Reclaim although this host is no administrator.")
+    private boolean force;
+
     @Parameters(
             arity = "1..*",
             paramLabel = "<peer>",
@@ -27,7 +36,7 @@ final class RmpeerCommand extends Subcommand {
     public Integer call() throws IOException {
         int status = ExitStatus.OK;
         for (String peer : peers) {
-            status = Math.max(status, weave.print(weave.client().removePeer(peer)));
+            status = Math.max(status, weave.print(weave.client().removePeer(peer, force)));
         }
         return status;
     }

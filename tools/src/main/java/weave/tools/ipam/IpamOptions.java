@@ -77,6 +77,14 @@ public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
     boolean noMasqLocal;
 
     @Option(
+            names = "--restrict-rmpeer",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description = "On a member that is no administrator, weave rmpeer needs --force.")
+    boolean restrictsRemoval;
+
+    @Option(
             names = "--init-peer-count",
             paramLabel = "<count>",
             description = "Older form of the IPAM flag --ipalloc-init=consensus=<count>.",
@@ -115,7 +123,8 @@ public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
         }
         Ipv6Settings ipv6 = new Ipv6Settings(prefix(whole), ipv6Only, masquerade());
         return Optional.of(
-                new IpamSettings(whole, range != null, subnet, init(), noMasqLocal, ipv6));
+                new IpamSettings(
+                        whole, range != null, subnet, init(), noMasqLocal, restrictsRemoval, ipv6));
     }
 
     private Optional<Cidr> prefix(Cidr whole) {

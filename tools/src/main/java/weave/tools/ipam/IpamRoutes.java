@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -14,10 +15,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import weave.core.peer.PeerName;
 import weave.gossip.ipam.Allocator;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.IpamConfig;
 import weave.gossip.ipam.IpamException;
+import weave.gossip.ipam.PeerStanding;
 import weave.gossip.ipam.RepairReport;
 import weave.tools.support.http.RefusalException;
 import weave.tools.support.http.Request;
@@ -37,18 +40,30 @@ public final class IpamRoutes {
             " is connected: it runs, or was started again. Run weave reset there, which hands its"
                     + " addresses over; a host that lost power counts as connected for a minute";
 
+    private static final String NEEDS_FORCE =
+            "this host is no administrator, and %s may only be stopped or cut off; run the command"
+                    + " on an administrator, or add --force if that host and its containers are"
+                    + " gone for good";
+
     /** Together 5 s. */
     private static final int LOOKS_FOR_THE_DEAD = 25;
 
     private static final int LOOK_MILLIS = 200;
 
     private final Allocator allocator;
+    private final RemovalRules removal;
     private final Liveness liveness;
     private final Executor loop;
     private final Runnable onLeave;
 
-    private IpamRoutes(Allocator allocator, Liveness liveness, Executor loop, Runnable onLeave) {
+    private IpamRoutes(
+            Allocator allocator,
+            RemovalRules removal,
+            Liveness liveness,
+            Executor loop,
+            Runnable onLeave) {
         this.allocator = allocator;
+        this.removal = removal;
         this.liveness = liveness;
         this.loop = loop;
         this.onLeave = onLeave;
@@ -60,13 +75,14 @@ public final class IpamRoutes {
      * @param loop the thread on which the allocator is used
      * @param onLeave called when this host gives up its ranges
      */
-    public static void addTo(
+    static void addTo(
             Routes routes,
             Allocator allocator,
+            RemovalRules removal,
             Liveness liveness,
             Executor loop,
             Runnable onLeave) {
-        IpamRoutes ipam = new IpamRoutes(allocator, liveness, loop, onLeave);
+        IpamRoutes ipam = new IpamRoutes(allocator, removal, liveness, loop, onLeave);
         routes.add("GET", "/ip", ipam::all)
                 .add("GET", "/ip/{id}", r -> ipam.lookup(r, allocator.defaultSubnet()))
                 .add("POST", "/ip/{id}", r -> ipam.allocate(r, allocator.defaultSubnet()))
@@ -200,9 +216,9 @@ public final class IpamRoutes {
     }
 
     private CompletionStage<Response> removePeer(Request request, int looks) {
-        String peer = request.part("id");
-        String shown = peer.replaceAll("\\p{Cntrl}", "?");
-        return switch (allocator.standing(peer)) {
+        String shown = request.part("id").replaceAll("\\p{Cntrl}", "?");
+        Optional<String> peer = removal.resolve(request.part("id"));
+        return switch (peer.map(allocator::standing).orElse(PeerStanding.UNKNOWN)) {
             case SELF ->
                     refusal(
                             Response.CONFLICT,
@@ -214,8 +230,11 @@ public final class IpamRoutes {
             case UNKNOWN ->
                     request.flag("strict")
                             ? refusal(Response.NOT_FOUND, "no such peer: " + shown)
-                            : takeOver(peer, shown);
-            case ABSENT -> takeOver(peer, shown);
+                            : takeOver(peer.orElse(PeerName.NONE.toString()), shown);
+            case ABSENT ->
+                    removal.needsForce() && !request.flag("force")
+                            ? refusal(Response.CONFLICT, NEEDS_FORCE.formatted(shown))
+                            : takeOver(peer.orElseThrow(), shown);
         };
     }
 

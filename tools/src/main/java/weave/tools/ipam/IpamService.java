@@ -1,5 +1,6 @@
 package weave.tools.ipam;
 
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Collection;
@@ -19,6 +20,8 @@ import weave.gossip.ipam.IpamMesh;
 import weave.gossip.ipam.IpamStatus;
 import weave.gossip.ipam.Quarantine;
 import weave.gossip.ipam.UnattendedQuarantine;
+import weave.gossip.membership.Membership;
+import weave.gossip.mesh.Cancellable;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.NettyControlLoop;
 import weave.gossip.store.StateStore;
@@ -44,6 +47,7 @@ import weave.tools.workload.namespace.Identity;
 public final class IpamService implements Service {
     private static final String QUARANTINE_KEY = "quarantined-addresses";
     private static final String INHERITED_KEY = "quarantined-ranges";
+    private static final String MEMBERS_KEY = "member-addresses";
 
     private final MeshRouter mesh;
     private final NettyControlLoop loop;
@@ -55,7 +59,11 @@ public final class IpamService implements Service {
     private final BooleanSupplier haveSourcesAnswered;
     private final Ipv6Settings ipv6;
     private final Ipam ipam;
+    private final RemovalRules removal;
     private final OwnedRanges owned;
+
+    /** Used on the control loop. */
+    private Cancellable expiry;
 
     /**
      * Joins a mesh that is about to start. Blocks, so it must not run on the control loop.
@@ -92,6 +100,8 @@ public final class IpamService implements Service {
         Function<Cidr, HostInventory> inventory =
                 range -> new HostInventory(found.inRing(ipv6.twins(range)), isLost);
         this.ipam = CompletableFuture.supplyAsync(() -> start(config, inventory), loop).join();
+        this.removal =
+                new RemovalRules(ipam, mesh.membership()::current, settings.restrictsRemoval());
         found.watch(
                 ports, holder -> loop.execute(() -> ipam.allocator().containerDestroyed(holder)));
         this.owned = new OwnedRanges(ipam.allocator(), () -> identity.allocationHold().isPresent());
@@ -107,6 +117,7 @@ public final class IpamService implements Service {
                                 mesh,
                                 this::isClusterKnown,
                                 ClusterPeers.areThere(store),
+                                rememberedMembers(),
                                 identity,
                                 quarantine(QUARANTINE_KEY),
                                 quarantine(INHERITED_KEY)),
@@ -116,7 +127,16 @@ public final class IpamService implements Service {
                         Clock.systemUTC());
         started.allocator().nameHolders(ident -> names.apply(Identity.shown(ident)));
         mesh.unattended().ownersBy(started.allocator()::isOwner);
+        expiry = Ipam.expireHosts(mesh, loop, Optional.of(started));
         return started;
+    }
+
+    /** The members that this host has been connected to, each as its name and address. */
+    private List<String> rememberedMembers() {
+        return new String(store.get(MEMBERS_KEY).orElse(new byte[0]), StandardCharsets.UTF_8)
+                .lines()
+                .map(line -> line.replaceFirst(" (\\S+) .*", " at $1"))
+                .toList();
     }
 
     private Quarantine quarantine(String key) {
@@ -135,7 +155,8 @@ public final class IpamService implements Service {
      * down, after this is asked.
      */
     private boolean isStateLost(boolean hasAdoptedBridge) {
-        return store.damage().isPresent() || hasAdoptedBridge && !StartPeers.hasRun(store);
+        boolean hasTraces = hasAdoptedBridge || mesh.membership().current().isPresent();
+        return store.damage().isPresent() || (hasTraces && !StartPeers.hasRun(store));
     }
 
     @Override
@@ -178,7 +199,7 @@ public final class IpamService implements Service {
 
     @Override
     public void addRoutes(Routes routes) {
-        IpamRoutes.addTo(routes, ipam.allocator(), liveness, loop, owned::markLeft);
+        IpamRoutes.addTo(routes, ipam.allocator(), removal, liveness, loop, owned::markLeft);
     }
 
     @Override
@@ -206,7 +227,10 @@ public final class IpamService implements Service {
 
     @Override
     public void close() {
-        loop.execute(ipam::stop);
+        loop.execute(() -> {
+            expiry.cancel();
+            ipam.stop();
+        });
     }
 
     /**
@@ -222,6 +246,7 @@ public final class IpamService implements Service {
             MeshRouter mesh,
             BooleanSupplier isComplete,
             boolean inherits,
+            List<String> remembered,
             IdentityService identity,
             Quarantine quarantine,
             Quarantine inheritanceQuarantine)
@@ -258,7 +283,15 @@ public final class IpamService implements Service {
 
         @Override
         public List<String> missingPeers() {
-            return mesh.missingPeers();
+            // A founder that has lost its log too would take itself for the only member.
+            boolean isLogLost =
+                    membership().filter(it -> it.roster().records().size() == 1).isPresent();
+            return isLogLost && !remembered.isEmpty() ? remembered : mesh.missingPeers();
+        }
+
+        @Override
+        public Optional<Membership> membership() {
+            return mesh.membership().current();
         }
 
         @Override

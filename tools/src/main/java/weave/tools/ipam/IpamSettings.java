@@ -11,6 +11,7 @@ import weave.tools.workload.addressing.Ipv6Settings;
  *
  * @param chosen whether somebody gave the range
  * @param showsCallers whether containers of this host see who calls them from outside
+ * @param restrictsRemoval whether an ordinary member needs {@code weave rmpeer --force}
  */
 public record IpamSettings(
         Cidr range,
@@ -18,6 +19,7 @@ public record IpamSettings(
         Cidr defaultSubnet,
         IpamInit init,
         boolean showsCallers,
+        boolean restrictsRemoval,
         Ipv6Settings ipv6) {
     public static final String RANGE_DEFAULT = "10.32.0.0/12";
 

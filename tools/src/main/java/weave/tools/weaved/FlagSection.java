@@ -38,7 +38,7 @@ public enum FlagSection {
             "IP addresses and routing",
             """
             --ipalloc-default-subnet --ipv6-prefix --ipv6-only --ipv6-masquerade --no-masq-local
-            --ranges-command --ranges-interval\
+            --ranges-command --ranges-interval --restrict-rmpeer\
             """),
     DNS(
             "DNS",

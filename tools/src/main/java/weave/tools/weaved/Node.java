@@ -26,7 +26,9 @@ import weave.core.engine.DataplaneCounter;
 import weave.core.fastdp.KernelDatapath;
 import weave.core.peer.PeerName;
 import weave.core.port.TapPort;
+import weave.gossip.ipam.Ipam;
 import weave.gossip.membership.HostIdentity;
+import weave.gossip.mesh.Cancellable;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.MeshStatus;
 import weave.gossip.mesh.NettyControlLoop;
@@ -60,6 +62,7 @@ import weave.tools.host.monitor.HostState;
 import weave.tools.ipam.FreeRange;
 import weave.tools.ipam.IpamOptions;
 import weave.tools.membership.MemberFiles;
+import weave.tools.membership.join.PeerBackup;
 import weave.tools.mesh.KeyLog;
 import weave.tools.mesh.MeshMetrics;
 import weave.tools.mesh.NodeShortId;
@@ -108,6 +111,7 @@ public final class Node implements AutoCloseable {
     private StateStore store;
     private PeerName name;
     private Optional<HostIdentity> identity;
+    private PeerBackup peerBackup;
     private HostSide host;
     private ForwardingTable routes;
     private Dataplane dataplane;
@@ -234,6 +238,7 @@ public final class Node implements AutoCloseable {
         name = found.name();
         identity = MemberFiles.of(config).identityFor(name, config.isKubernetesNode());
         NodeState.persist(store, name);
+        peerBackup = new PeerBackup(config.identity(), store);
         LOG.log(Level.INFO, "Peer name " + name + " (" + found.origin() + ")");
     }
 
@@ -347,6 +352,17 @@ public final class Node implements AutoCloseable {
         findings = features.addAll(identity, neighbours, mtu, this::isReady, inherited);
         // After the roster has been loaded: it decides at once, on the control loop.
         host.kernel().ifPresent(_ -> keepUnattendedPeers());
+        if (settings.of(IpamOptions.class).isEmpty()) {
+            expireHostsWithoutIpam();
+        }
+    }
+
+    private void expireHostsWithoutIpam() {
+        Cancellable expiry =
+                CompletableFuture.supplyAsync(
+                                () -> Ipam.expireHosts(mesh, loop, Optional.empty()), loop)
+                        .join();
+        closer.add(() -> loop.execute(expiry::cancel));
     }
 
     /** Traffic stops from here until the neighbours are connected, so little is left to do. */
@@ -378,6 +394,7 @@ public final class Node implements AutoCloseable {
     }
 
     private void connectPeers() throws IOException {
+        peerBackup.begin();
         List<String> chosen = new StartPeers(store).choose(config.peers(), config.resume());
         if (inherited.overlaps()) {
             replacePredecessor();

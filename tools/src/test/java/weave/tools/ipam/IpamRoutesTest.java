@@ -4,9 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipData;
 import weave.gossip.channel.GossipSender;
@@ -24,6 +30,13 @@ import weave.gossip.ipam.IpamConfig;
 import weave.gossip.ipam.IpamInit;
 import weave.gossip.ipam.IpamMesh;
 import weave.gossip.ipam.IpamStore;
+import weave.gossip.membership.Administration;
+import weave.gossip.membership.Credential;
+import weave.gossip.membership.HostIdentity;
+import weave.gossip.membership.LogStore;
+import weave.gossip.membership.Membership;
+import weave.gossip.membership.MembershipException;
+import weave.gossip.membership.SigningKey;
 import weave.gossip.mesh.NettyControlLoop;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
@@ -40,6 +53,8 @@ class IpamRoutesTest {
     private final Set<PeerName> present = ConcurrentHashMap.newKeySet();
     private final Set<PeerName> neighbours = ConcurrentHashMap.newKeySet();
     private final Routes routes = new Routes();
+    private Optional<Membership> membership = Optional.empty();
+    private boolean isRestricted = true;
 
     @AfterEach
     void close() {
@@ -67,6 +82,29 @@ class IpamRoutesTest {
     }
 
     @Test
+    void shouldNeedForceWhenRestrictedOnAnOrdinaryMember() throws MembershipException {
+        membership = membership(false);
+        begin();
+        present.remove(OTHER);
+        Response refused = remove(OTHER);
+        assertEquals(409, refused.status());
+        assertTrue(refused.body().contains("add --force"), refused.body());
+        assertEquals("0 IPs taken over from nobody\n", remove("nobody").body());
+        assertTrue(remove(OTHER + "?force=true").body().startsWith("128 IPs"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNeedNoForceWhenOnAnAdministratorOrUnrestricted(boolean isAdministrator)
+            throws MembershipException {
+        membership = membership(isAdministrator);
+        isRestricted = isAdministrator;
+        begin();
+        present.remove(OTHER);
+        assertTrue(remove(OTHER).body().startsWith("128 IPs"));
+    }
+
+    @Test
     void shouldTakeNothingFromANeighbourAndSayWhatToDo() {
         neighbours.add(OTHER);
         begin();
@@ -75,6 +113,25 @@ class IpamRoutesTest {
         assertTrue(answer.body().startsWith(OTHER + " is connected: "), answer.body());
         assertTrue(answer.body().contains("Run weave reset there"), answer.body());
         assertEquals(1, answer.body().lines().count());
+    }
+
+    private static Optional<Membership> membership(boolean isAdministrator)
+            throws MembershipException {
+        Random random = new Random(1);
+        LogStore store = _ -> CompletableFuture.completedFuture(null);
+        HostIdentity founder =
+                HostIdentity.found(isAdministrator ? SELF : OTHER, "two", Instant.now(), random);
+        Membership first = new Membership(founder, List.of(), store, InstantSource.system());
+        if (isAdministrator) {
+            return Optional.of(first);
+        }
+        var terms = new Administration.TokenTerms(Duration.ofHours(1), false, false, List.of("a"));
+        long token = first.administration().invite(terms, random).id();
+        SigningKey key = SigningKey.generate(random);
+        Credential credential = first.administration().admit(token, key.publicKey(), SELF, "one");
+        HostIdentity own = HostIdentity.of(key, founder.founding(), credential);
+        return Optional.of(
+                new Membership(own, first.roster().records(), store, InstantSource.system()));
     }
 
     private void begin() {
@@ -92,12 +149,18 @@ class IpamRoutesTest {
                                     (_, _) -> new Silence(),
                                     new Random(1),
                                     Clock.systemUTC());
-                    IpamRoutes.addTo(routes, ipam.allocator(), Liveness.unknown(), loop, () -> {});
+                    IpamRoutes.addTo(
+                            routes,
+                            ipam.allocator(),
+                            new RemovalRules(ipam, () -> membership, isRestricted),
+                            Liveness.unknown(),
+                            loop,
+                            () -> {});
                 };
         CompletableFuture.runAsync(start, loop).join();
     }
 
-    private Response remove(PeerName peer) {
+    private Response remove(Object peer) {
         return CompletableFuture.supplyAsync(
                         () -> routes.answer(Request.of("DELETE", "/peer/" + peer, "")), loop)
                 .thenCompose(answer -> answer)

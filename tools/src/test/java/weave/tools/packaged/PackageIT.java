@@ -140,6 +140,7 @@ class PackageIT {
                         + "--min-protocol-version=2\n"
                         + "--address-annotations=range\n"
                         + "--strict-sources\n"
+                        + "--restrict-rmpeer\n"
                         + "--dns-listen-address=bridges\n"
                         + "--configure-firewall\n";
         String nobody = "setpriv --reuid=65534 --regid=65534 ";

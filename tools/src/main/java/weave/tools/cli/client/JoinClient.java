@@ -16,7 +16,8 @@ public final class JoinClient {
      *
      * @param isClone whether another running host has its peer name
      * @param isSoleFounder whether it has founded a network that has no other member
-     * @param isListed whether its log has it as a member, so that it has been connected
+     * @param isListed whether its log has it as a member, so that it has been connected, and no
+     *     peer has refused it
      * @param isConnected whether it is listed, and frames reach a member
      * @param errors why the first few targets are not connected
      */
@@ -52,7 +53,10 @@ public final class JoinClient {
         return http.get("/members/join");
     }
 
-    /** Checks the host against the issuer's facts, and holds allocations back. */
+    /**
+     * Checks the host against the issuer's facts, and holds allocations back. The response has the
+     * offer for the issuer.
+     */
     public Reply prepare(PeerName issuer, Map<String, String> facts) throws IOException {
         return http.post("/members/join/prepare", form(facts).add("issuer", issuer));
     }

@@ -150,8 +150,9 @@ public final class WeaveClient {
     }
 
     /** Has the daemon take over the addresses of a peer that is gone for good, if it knows it. */
-    public Reply removePeer(String peer) throws IOException {
-        return http.exchange("DELETE", "/peer/" + Form.encoded(peer) + "?strict=true", "");
+    public Reply removePeer(String peer, boolean force) throws IOException {
+        String query = new Form().flag("strict", true).flag("force", force).query();
+        return http.exchange("DELETE", "/peer/" + Form.encoded(peer) + query, "");
     }
 
     /** Where peers contradict each other about addresses. */

@@ -37,6 +37,7 @@ import weave.tools.support.FileTrouble;
             "Examples:",
             "  weave join <token>",
             "  weave join --token-file=/run/secrets/weave-token",
+            "  weave join --replace <token>",
             "  ssh host1 weave invite | weave join -"
         })
 final class JoinCommand extends Subcommand {
@@ -45,6 +46,13 @@ final class JoinCommand extends Subcommand {
             paramLabel = "<file>",
             description = "Read the token from a file. Other users can see a command's arguments.")
     private Path file;
+
+    @Option(
+            names = "--replace",
+            description =
+                    "Leave this host's present network. It keeps its containers if the new one has"
+                            + " the same address ring.")
+    private boolean replaces;
 
     @Parameters(
             paramLabel = "<token>",
@@ -71,7 +79,7 @@ final class JoinCommand extends Subcommand {
         try {
             JoinToken token = token();
             MembersClient members = new JoinDaemonStart(weave, token).connect();
-            return new JoinProcedure(weave, out(), token, members).run();
+            return new JoinProcedure(weave, out(), token, members).run(replaces);
         } catch (JoinException e) {
             throw new CommandException(e.getMessage());
         }

@@ -80,13 +80,18 @@ final class JoinProcedure {
         pending = new PendingKey(host.identityFile(), token.network(), name);
     }
 
-    /** Returns the exit status. */
-    int run() throws IOException, JoinException, InterruptedException {
+    /**
+     * Returns the exit status.
+     *
+     * @param mayLeave whether a member of another network may leave that
+     */
+    int run(boolean mayLeave) throws IOException, JoinException, InterruptedException {
         boolean isOfNetwork = host.network().equals(token.network().toString());
-        if (!progress().isSoleFounder() && !host.network().isEmpty() && !isOfNetwork) {
+        boolean leaves = !progress().isSoleFounder() && !host.network().isEmpty() && !isOfNetwork;
+        if (leaves && !mayLeave) {
             throw new JoinException(
-                    "this host belongs to another network; to leave that, revoke the host there,"
-                            + " run `weave reset` here, and join again");
+                    "this host belongs to another network; to leave that, repeat the command with"
+                            + " --replace");
         }
         Optional<SigningKey> own = isOfNetwork ? ownKey() : Optional.empty();
         Offer offer;
@@ -105,13 +110,18 @@ final class JoinProcedure {
             weave.complain("this host has issued the token; run the command on the new host");
             return stay();
         }
-        prepare(offer.terms());
+        boolean wasMember = isRepeated && progress().isListed();
         JoinOutcome.Accepted accepted = enrol(offer, isRepeated);
         MemberCommands.persistFlag(weave, host);
         pending.delete();
         requireSuccess(daemon.complete(offer.answer().given(), accepted.facts()));
         awaitConnection();
-        out.println(summary(isRepeated));
+        if (leaves) {
+            weave.complain(
+                    "this host has left its former network; if that is still in use, revoke the"
+                            + " host there");
+        }
+        out.println(summary(wasMember));
         return ExitStatus.OK;
     }
 
@@ -163,7 +173,8 @@ final class JoinProcedure {
         }
     }
 
-    private void prepare(JoinOutcome.Accepted terms) throws IOException, InterruptedException {
+    /** Returns what to tell the issuer about this host's ring. */
+    private String prepare(JoinOutcome.Accepted terms) throws IOException, InterruptedException {
         long start = System.nanoTime();
         Reply reply = daemon.prepare(terms.issuer(), terms.facts());
         while ((reply.status() == Response.SERVICE_UNAVAILABLE && !isPast(start, PATIENCE))
@@ -172,28 +183,71 @@ final class JoinProcedure {
             Thread.sleep(POLL);
             reply = daemon.prepare(terms.issuer(), terms.facts());
         }
-        requireSuccess(reply);
+        return requireSuccess(reply).strip();
     }
 
     /** Uses the token, and installs the identity. A member keeps the one that it has. */
     private JoinOutcome.Accepted enrol(Offer offer, boolean isRepeated)
             throws IOException, JoinException, InterruptedException {
+        // Ctrl-C must not leave the daemon's allocations paused.
+        Thread onExit = new Thread(this::cancel, "weave-join-cancel");
+        Runtime.getRuntime().addShutdownHook(onExit);
         try {
-            if (!isRepeated) {
-                pending.write(offer.key());
-            }
-            JoinOutcome outcome = issuer.join(offer.answer(), offer.key());
-            JoinOutcome.Accepted accepted =
-                    Remedies.accepted(outcome, offer.answer().given(), name);
+            JoinOutcome.Accepted accepted = request(offer, isRepeated);
             if (!isRepeated || !progress().isConnected()) {
                 HostIdentity identity = accepted.identity().orElseThrow();
                 requireSuccess(
                         members.install(Base64.getEncoder().encodeToString(identity.encode())));
             }
             return accepted;
-        } catch (JoinException | CommandException e) {
-            requireSuccess(daemon.cancel());
+        } catch (JoinException | CommandException | IOException e) {
+            cancel();
             throw e;
+        } finally {
+            Runtime.getRuntime().removeShutdownHook(onExit);
+        }
+    }
+
+    /**
+     * An issuer that has got a ring since the preview refuses another one without a reason, and
+     * without using the token. The next round finds the reason.
+     */
+    private JoinOutcome.Accepted request(Offer offer, boolean isRepeated)
+            throws IOException, JoinException, InterruptedException {
+        String address = offer.answer().given();
+        JoinOutcome.Accepted terms = offer.terms();
+        boolean isKeyNew = pending.read().isEmpty();
+        long start = System.nanoTime();
+        while (true) {
+            String ring = prepare(terms);
+            if (!isRepeated) {
+                pending.write(offer.key());
+            }
+            JoinOutcome outcome = issuer.join(offer.answer(), offer.key());
+            if (isKeyNew
+                    && outcome instanceof JoinOutcome.Refused(Refusal reason)
+                    && reason != Refusal.NOT_STORED) {
+                pending.delete();
+            }
+            if (!outcome.equals(new JoinOutcome.Refused(Refusal.OTHER)) || ring.isEmpty()) {
+                return Remedies.accepted(outcome, address, name);
+            }
+            cancel();
+            if (isPast(start, RING_WITHIN)) {
+                throw new JoinException(
+                        "this host has addresses of its own ring, and the issuer is waiting for the"
+                                + " network's; see `weave check` there, and repeat the command");
+            }
+            Thread.sleep(POLL);
+            terms = Remedies.accepted(issuer.preview(offer.key()).outcome(), address, name);
+        }
+    }
+
+    private void cancel() {
+        try {
+            requireSuccess(daemon.cancel());
+        } catch (IOException | CommandException _) {
+            // The daemon has stopped, or ends the pause by itself.
         }
     }
 

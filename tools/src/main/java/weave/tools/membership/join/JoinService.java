@@ -1,5 +1,6 @@
 package weave.tools.membership.join;
 
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +19,7 @@ import weave.gossip.membership.Membership;
 import weave.gossip.membership.MeshMembership.Neighbour;
 import weave.gossip.mesh.MeshRouter;
 import weave.gossip.mesh.MeshStatus;
+import weave.gossip.text.PlainText;
 import weave.tools.daemon.Service;
 import weave.tools.daemon.config.NodeConfig;
 import weave.tools.daemon.report.ReportJson;
@@ -105,7 +107,8 @@ public final class JoinService implements Service {
                 own.flatMap(it -> it.roster().member(it.identity().key().publicKey()))
                         .filter(Member::isLive)
                         .isPresent();
-        fields.put("IsListed", isListed);
+        // An expired host never receives the list that lacks it.
+        fields.put("IsListed", isListed && mesh.membership().rejection().isEmpty());
         fields.put(
                 "IsConnected",
                 isListed
@@ -141,8 +144,10 @@ public final class JoinService implements Service {
                     Response.SERVICE_UNAVAILABLE, "weaved is still starting; see weave status");
         }
         NetworkFacts theirs = factsIn(request);
-        String issuer = request.one("issuer", "a peer name");
-        EnrolmentChecks.requireNoneCutOff(mesh, config, name -> name.toString().equals(issuer));
+        PeerName issuer = issuerIn(request);
+        if (!isMetOnlyByLists()) {
+            EnrolmentChecks.requireNoneCutOff(mesh, config, issuer::equals);
+        }
         Optional<String> mismatch =
                 theirs.mismatch(facts(Optional.empty()), config.isMtuAutomatic());
         if (mismatch.isPresent()) {
@@ -151,7 +156,35 @@ public final class JoinService implements Service {
         return CompletableFuture.completedStage(
                 ipam.flatMap(own -> theirs.ring().flatMap(own::prepareJoin))
                         .map(objection -> Response.refusal(ADDRESS_CONFLICT, objection))
-                        .orElse(Response.text(Response.OK, "")));
+                        .orElseGet(() -> Response.text(Response.OK, offerTo(issuer))));
+    }
+
+    /**
+     * Whether this host has nothing to lose by leaving its unencrypted peers: it has no address in
+     * use, and a peer source or a peer that it cannot reach. New hosts with one list find each
+     * other before they join, and each would otherwise wait for the others.
+     */
+    private boolean isMetOnlyByLists() {
+        boolean hasSource = !mesh.given().containsAll(mesh.ownStatus().targets());
+        return ipam.map(own ->
+                        own.allocator().all().isEmpty()
+                                && own.allocator().unfiledHolders().isEmpty()
+                                && (hasSource || !mesh.missingPeers().isEmpty()))
+                .orElse(hasSource);
+    }
+
+    /** A host without IPAM offers nothing. */
+    private String offerTo(PeerName issuer) {
+        return ipam.map(own -> Base64.getUrlEncoder().encodeToString(own.offerRing(issuer)))
+                .orElse("");
+    }
+
+    private static PeerName issuerIn(Request request) {
+        String name = request.one("issuer", "a peer name");
+        if (!PlainText.isMac(name)) {
+            throw new RefusalException(Response.BAD_REQUEST, "issuer: want a peer name");
+        }
+        return PlainText.peerName(name);
     }
 
     private CompletionStage<Response> cancel(Request request) {
