@@ -11,6 +11,7 @@ import java.util.Optional;
 import weave.core.peer.PeerName;
 import weave.gossip.membership.HostIdentity;
 import weave.gossip.membership.JoinToken;
+import weave.gossip.membership.SignedDocument;
 import weave.gossip.text.PlainText;
 import weave.tools.cli.client.ControlDeniedException;
 import weave.tools.cli.client.MembersClient;
@@ -21,6 +22,7 @@ import weave.tools.daemon.NodeName;
 import weave.tools.daemon.NodeState;
 import weave.tools.daemon.StartRefusal;
 import weave.tools.daemon.config.IdentitySettings;
+import weave.tools.membership.DepartureFile;
 import weave.tools.membership.IdentityFile;
 import weave.tools.membership.InterimIdentity;
 import weave.tools.membership.join.IssuerClient;
@@ -97,8 +99,11 @@ final class JoinDaemonStart {
             return false;
         }
         HostIdentity interim = InterimIdentity.create(name);
+        Optional<SignedDocument> departure =
+                new DepartureFile(Path.of(prefix + "departure")).read(token.network());
         IssuerClient.Answer answer =
-                new IssuerClient(token, name, "", weave::complain).preview(interim.key());
+                new IssuerClient(token, name, "", departure, weave::complain)
+                        .preview(interim.key());
         Remedies.accepted(answer.outcome(), answer.given(), name);
         try {
             Files.createDirectories(file.path().toAbsolutePath().getParent());

@@ -15,6 +15,7 @@ import weave.gossip.join.JoinOutcome;
 import weave.gossip.membership.HostIdentity;
 import weave.gossip.membership.JoinToken;
 import weave.gossip.membership.Refusal;
+import weave.gossip.membership.SignedDocument;
 import weave.gossip.membership.SigningKey;
 import weave.tools.cli.client.JoinClient;
 import weave.tools.cli.client.JoinClient.Progress;
@@ -22,6 +23,7 @@ import weave.tools.cli.client.MembersClient;
 import weave.tools.cli.command.CommandException;
 import weave.tools.cli.command.ExitStatus;
 import weave.tools.cli.command.Invocation;
+import weave.tools.membership.DepartureFile;
 import weave.tools.membership.IdentityFile;
 import weave.tools.membership.join.IssuerClient;
 import weave.tools.membership.join.IssuerClient.Answer;
@@ -76,7 +78,9 @@ final class JoinProcedure {
         daemon = new JoinClient(weave.address());
         host = MemberCommands.host(members);
         name = PeerName.parse(host.name());
-        issuer = new IssuerClient(token, name, host.nickName(), weave::complain);
+        Optional<SignedDocument> departure =
+                host.departureFile().flatMap(path -> new DepartureFile(path).read(token.network()));
+        issuer = new IssuerClient(token, name, host.nickName(), departure, weave::complain);
         pending = new PendingKey(host.identityFile(), token.network(), name);
     }
 

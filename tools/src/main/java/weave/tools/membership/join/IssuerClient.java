@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +28,7 @@ import weave.gossip.join.JoinHandshake;
 import weave.gossip.join.JoinOutcome;
 import weave.gossip.membership.JoinToken;
 import weave.gossip.membership.Refusal;
+import weave.gossip.membership.SignedDocument;
 import weave.gossip.membership.SigningKey;
 import weave.gossip.mesh.MeshConfig;
 import weave.gossip.mesh.PeerSyntax;
@@ -50,6 +52,7 @@ public final class IssuerClient {
     private final JoinToken token;
     private final PeerName name;
     private final String nickName;
+    private final Optional<SignedDocument> departure;
     private final Consumer<String> progress;
     private final SecureRandom random = new SecureRandom();
 
@@ -64,11 +67,19 @@ public final class IssuerClient {
         Answer run() throws InterruptedException;
     }
 
+    /**
+     * @param departure of the key that this host had before a reset
+     */
     public IssuerClient(
-            JoinToken token, PeerName name, String nickName, Consumer<String> progress) {
+            JoinToken token,
+            PeerName name,
+            String nickName,
+            Optional<SignedDocument> departure,
+            Consumer<String> progress) {
         this.token = token;
         this.name = name;
         this.nickName = nickName;
+        this.departure = departure;
         this.progress = progress;
     }
 
@@ -205,7 +216,8 @@ public final class IssuerClient {
     }
 
     private JoinOutcome exchange(InetSocketAddress address, SigningKey key, boolean isPreview) {
-        JoinHandshake handshake = new JoinHandshake(token, key, name, nickName, isPreview, random);
+        JoinHandshake handshake =
+                new JoinHandshake(token, key, name, nickName, isPreview, random).after(departure);
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(address, (int) TIMEOUT.toMillis());
