@@ -43,6 +43,7 @@ public final class JoinHandshake {
     private Optional<Transcript> transcript = Optional.empty();
     private Optional<JoinOutcome> outcome = Optional.empty();
     private Optional<SignedDocument> departure = Optional.empty();
+    private String offer = "";
     private long length;
 
     /**
@@ -82,6 +83,12 @@ public final class JoinHandshake {
     /** Presents the departure of the key that this host had before a reset. */
     public JoinHandshake after(Optional<SignedDocument> signed) {
         departure = signed;
+        return this;
+    }
+
+    /** Sends a {@link JoinOffer}, given in Base64url, with the request. */
+    public JoinHandshake offering(String ring) {
+        offer = ring;
         return this;
     }
 
@@ -178,6 +185,7 @@ public final class JoinHandshake {
         public Map<String, String> offer(byte[] hash) {
             JoinRequest request = JoinRequest.of(token, key, name, isPreview, hash);
             Map<String, String> features = DocumentFeatures.ofApplicant(departure);
+            features.putAll(JoinOffer.featuresOf(offer));
             features.put(JoinRequest.FEATURE, request.toFeature());
             return features;
         }

@@ -5,6 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import weave.core.peer.PeerName;
 
@@ -53,6 +55,14 @@ public interface MeshMembership {
 
     /** Sets the source of the facts that this host sends to a caller with a valid token. */
     void describeNetworkBy(Supplier<Map<String, String>> facts);
+
+    /**
+     * Lets IPAM decide on the ring that a joining host offers. Both run in the step that issues the
+     * certificate.
+     *
+     * @param fits refuses the host, and leaves the token unused, by returning false
+     */
+    void screenJoinsBy(Predicate<byte[]> fits, Consumer<byte[]> admitted);
 
     List<Neighbour> neighbours();
 

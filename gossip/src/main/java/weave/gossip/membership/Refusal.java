@@ -12,6 +12,7 @@ public enum Refusal {
     TOKEN_WITHDRAWN("withdrawn", "the token was withdrawn, or its issuer is no administrator now"),
     NAME_TAKEN("name-taken", "a member with another key has the host's peer name"),
     LOG_FULL("full", "the network's membership log is full"),
+    OTHER_RING("other-ring", "the host has addresses of a ring that may not be the network's"),
     NOT_STORED("not-stored", "the token's issuer cannot write to its disk"),
 
     HOST_LEFT("left", "the host has left the network"),

@@ -157,7 +157,7 @@ final class Introducer {
                             member.prove(own),
                             member.request().get(),
                             done.remote(),
-                            parts.members().facts())
+                            parts.members())
                     .thenAccept(answer -> send(done, answer));
         }
         return farewell != null;

@@ -3,11 +3,13 @@ package weave.gossip.mesh;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import weave.gossip.join.DocumentFeatures;
+import weave.gossip.join.JoinOffer;
 import weave.gossip.join.JoinRequest;
 import weave.gossip.join.MemberProof;
 import weave.gossip.join.MembershipMessage;
@@ -23,6 +25,9 @@ import weave.gossip.wire.Features;
 final class JoinResponder {
     private static final Logger LOG = System.getLogger(MeshRouter.LOGGER);
 
+    /** See {@link MemberConnections#screenJoinsBy}. */
+    record Screen(Predicate<byte[]> fits, Consumer<byte[]> admitted) {}
+
     private JoinResponder() {}
 
     /**
@@ -34,7 +39,7 @@ final class JoinResponder {
             MemberProof proof,
             JoinRequest request,
             Features features,
-            Map<String, String> facts) {
+            MemberConnections members) {
         Administration issuer = own.administration();
         Applicant host = DocumentFeatures.applicant(request, features);
         Optional<Refusal> refusal = issuer.check(request.token(), host);
@@ -48,13 +53,20 @@ final class JoinResponder {
                                 own.identity().certificate().name(),
                                 proof,
                                 credential,
-                                facts);
+                                members.facts());
         if (request.isPreview()) {
             return CompletableFuture.completedFuture(welcome.apply(new Credential(List.of())));
         }
         // If the disk fails, no certificate must have used the token up or taken the name.
         return own.saveAgain()
-                .thenCompose(_ -> admit(own, request, host, welcome))
+                .thenCompose(_ ->
+                        admit(
+                                own,
+                                request,
+                                host,
+                                JoinOffer.in(features),
+                                members.screen(),
+                                welcome))
                 .exceptionallyCompose(_ -> refuse(request, Refusal.NOT_STORED));
     }
 
@@ -62,10 +74,16 @@ final class JoinResponder {
             Membership own,
             JoinRequest request,
             Applicant host,
+            byte[] offer,
+            Screen screen,
             Function<Credential, MembershipMessage> welcome) {
         Administration issuer = own.administration();
+        if (!screen.fits().test(offer)) {
+            return refuse(request, Refusal.OTHER_RING);
+        }
         try {
             Credential credential = issuer.admit(request.token(), host);
+            screen.admitted().accept(offer);
             return own.saved().thenApply(_ -> welcome.apply(credential));
         } catch (MembershipException _) {
             return refuse(request, issuer.check(request.token(), host).orElse(Refusal.LOG_FULL));

@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import weave.core.peer.PeerName;
@@ -60,6 +62,7 @@ final class MemberConnections implements MeshMembership {
 
     private final List<Runnable> listeners = new ArrayList<>();
     private Supplier<Map<String, String>> facts = Map::of;
+    private JoinResponder.Screen screen = new JoinResponder.Screen(_ -> true, _ -> {});
     private Optional<Membership> current = Optional.empty();
     private Optional<Rejection> rejection = Optional.empty();
     private Set<PeerName> revoked = Set.of();
@@ -128,6 +131,11 @@ final class MemberConnections implements MeshMembership {
     @Override
     public void describeNetworkBy(Supplier<Map<String, String>> source) {
         facts = source;
+    }
+
+    @Override
+    public void screenJoinsBy(Predicate<byte[]> fits, Consumer<byte[]> admitted) {
+        screen = new JoinResponder.Screen(fits, admitted);
     }
 
     @Override
@@ -216,6 +224,10 @@ final class MemberConnections implements MeshMembership {
 
     boolean isPassword(Password secret) {
         return secret != networkKey && secret != joinKey;
+    }
+
+    JoinResponder.Screen screen() {
+        return screen;
     }
 
     Map<String, String> facts() {

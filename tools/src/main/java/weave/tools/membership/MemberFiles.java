@@ -66,6 +66,7 @@ public record MemberFiles(IdentitySettings identity, String databasePrefix) {
                                 documents(),
                                 lastSeen(),
                                 Path.of(identity.file() + ".pending"),
+                                Path.of(identity.file() + ".peers"),
                                 Path.of(databasePrefix + IdentitySettings.FILE)),
                         Stream.of(identity.file()).filter(it -> new IdentityFile(it).hasHeader()))
                 .flatMap(file -> Stream.of(file, Path.of(file + ".new")))

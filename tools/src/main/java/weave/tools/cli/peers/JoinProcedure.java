@@ -213,8 +213,8 @@ final class JoinProcedure {
     }
 
     /**
-     * An issuer that has got a ring since the preview refuses another one without a reason, and
-     * without using the token. The next round finds the reason.
+     * An issuer that has got a ring since the preview refuses another one, and leaves the token
+     * unused. The next round then finds the address that conflicts.
      */
     private JoinOutcome.Accepted request(Offer offer, boolean isRepeated)
             throws IOException, JoinException, InterruptedException {
@@ -227,21 +227,17 @@ final class JoinProcedure {
             if (!isRepeated) {
                 pending.write(offer.key());
             }
-            JoinOutcome outcome = issuer.join(offer.answer(), offer.key());
+            JoinOutcome outcome = issuer.join(offer.answer(), offer.key(), ring);
             if (isKeyNew
                     && outcome instanceof JoinOutcome.Refused(Refusal reason)
                     && reason != Refusal.NOT_STORED) {
                 pending.delete();
             }
-            if (!outcome.equals(new JoinOutcome.Refused(Refusal.OTHER)) || ring.isEmpty()) {
+            if (!outcome.equals(new JoinOutcome.Refused(Refusal.OTHER_RING))
+                    || isPast(start, RING_WITHIN)) {
                 return Remedies.accepted(outcome, address, name);
             }
             cancel();
-            if (isPast(start, RING_WITHIN)) {
-                throw new JoinException(
-                        "this host has addresses of its own ring, and the issuer is waiting for the"
-                                + " network's; see `weave check` there, and repeat the command");
-            }
             Thread.sleep(POLL);
             terms = Remedies.accepted(issuer.preview(offer.key()).outcome(), address, name);
         }

@@ -105,13 +105,18 @@ public final class IssuerClient {
         }
     }
 
-    /** Uses the token. The same key is accepted again, so a lost answer is requested again. */
-    public JoinOutcome join(Answer preview, SigningKey key) throws InterruptedException {
-        JoinOutcome outcome = exchange(preview.address(), key, false);
+    /**
+     * Uses the token. The same key is accepted again, so a lost answer is requested again.
+     *
+     * @param ring the daemon's offer
+     */
+    public JoinOutcome join(Answer preview, SigningKey key, String ring)
+            throws InterruptedException {
+        JoinOutcome outcome = exchange(preview.address(), handshake(key, false).offering(ring));
         for (int i = 1; i < REQUESTS_MAX && outcome instanceof JoinOutcome.Failed; i++) {
             progress.accept("no certificate from " + preview.given() + " yet; asking again");
             Thread.sleep(Duration.ofSeconds(1));
-            outcome = exchange(preview.address(), key, false);
+            outcome = exchange(preview.address(), handshake(key, false).offering(ring));
         }
         return outcome;
     }
@@ -178,7 +183,8 @@ public final class IssuerClient {
                 InetSocketAddress address = new InetSocketAddress(all[i], named.getPort());
                 Duration wait =
                         STAGGER.multipliedBy(i).plus(isLocal(all[i]) ? LOCAL_DELAY : Duration.ZERO);
-                Attempt attempt = () -> new Answer(given, address, exchange(address, key, true));
+                Attempt attempt =
+                        () -> new Answer(given, address, exchange(address, handshake(key, true)));
                 threads.add(start(wait, attempt, answers));
             }
             for (int i = 0; i < all.length && !isFinal(best); i++) {
@@ -215,9 +221,11 @@ public final class IssuerClient {
         }
     }
 
-    private JoinOutcome exchange(InetSocketAddress address, SigningKey key, boolean isPreview) {
-        JoinHandshake handshake =
-                new JoinHandshake(token, key, name, nickName, isPreview, random).after(departure);
+    private JoinHandshake handshake(SigningKey key, boolean isPreview) {
+        return new JoinHandshake(token, key, name, nickName, isPreview, random).after(departure);
+    }
+
+    private JoinOutcome exchange(InetSocketAddress address, JoinHandshake handshake) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(address, (int) TIMEOUT.toMillis());

@@ -67,6 +67,8 @@ public final class JoinService implements Service {
         this.ipv6Prefix = ipv6Prefix;
         this.peers = peers;
         mesh.membership().describeNetworkBy(() -> facts(ipam.map(Ipam::describeRing)).toMap());
+        ipam.ifPresent(
+                own -> mesh.membership().screenJoinsBy(own::acceptsOffer, own::joinAdmitted));
     }
 
     @Override

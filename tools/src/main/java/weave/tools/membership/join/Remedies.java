@@ -44,6 +44,7 @@ public final class Remedies {
                             "run the command again, which makes a new key";
                     case LOG_FULL -> "see `weave invite --help` on --new-network";
                     case NOT_STORED -> "free space there, and repeat this command";
+                    case OTHER_RING -> "run `weave check` on the issuer, and repeat this command";
                     case HOST_OUTDATED -> "upgrade weaved here";
                     case OTHER_GRANT ->
                             "to change that, revoke it on an administrator, and join again";
