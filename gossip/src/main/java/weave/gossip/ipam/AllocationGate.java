@@ -1,6 +1,7 @@
 package weave.gossip.ipam;
 
 import java.util.Optional;
+import weave.gossip.membership.Membership;
 
 /** The conditions under which a peer allocates nothing, or may not vote for a first ring. */
 final class AllocationGate {
@@ -9,10 +10,12 @@ final class AllocationGate {
     private boolean isChecking;
     private boolean isJoining;
     private boolean mayVote = true;
-    private boolean hasHeardMembers;
     private boolean missesPeers;
     private boolean hasLeft;
     private long version;
+
+    /** The membership in which all members have answered; they say nothing of another network. */
+    private Optional<Membership> heardIn = Optional.empty();
 
     AllocationGate(IpamMesh mesh) {
         this.mesh = mesh;
@@ -71,11 +74,11 @@ final class AllocationGate {
 
     /** Whether every member has answered that it has no ring. */
     boolean hasHeardMembers() {
-        return hasHeardMembers;
+        return heardIn.isPresent() && heardIn.equals(mesh.membership());
     }
 
     void hasHeardMembers(boolean value) {
-        hasHeardMembers = value;
+        heardIn = mesh.membership().filter(_ -> value);
     }
 
     /** Whether a known peer had not answered when this peer last looked for a ring. */

@@ -1,7 +1,9 @@
 package weave.gossip.ipam;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import weave.core.peer.PeerName;
 import weave.gossip.membership.Member;
 
@@ -68,10 +70,15 @@ final class Election {
         return estate.needsAllMembers() && !estate.gate().hasHeardMembers();
     }
 
-    /** Whether no other ring can exist, or come of a vote that is under way. */
+    /**
+     * Whether no other ring can exist, arrive, or come of a vote that is under way. Only the
+     * founder adopts a ring, because two issuers could adopt two at once.
+     */
     boolean mayAdopt() {
         int voters = estate.paxos().known().size();
         return estate.gate().mayVote()
+                && !estate.members().hasJoined()
+                && !awaitsJoin
                 && !isJoining()
                 && (voters <= 1 || voters < estate.paxos().quorum());
     }
@@ -147,31 +154,26 @@ final class Election {
         IpamInit init = estate.config().init();
         if (estate.needsAllMembers()) {
             // Each member has other direct peers, so majorities of those need not overlap.
-            long members = estate.members().live().filter(this::mayBeElector).count();
-            long strangers =
-                    estate.others().all().stream()
-                            .filter(it -> estate.members().holderOf(it.origin()).isEmpty())
-                            .filter(it -> isElector(it.origin()))
-                            .count();
-            return Math.max((int) (members + strangers), init.count()) / 2 + 1;
+            Set<PeerName> electors = new HashSet<>(Set.of(estate.self()));
+            estate.mesh().peers().stream().filter(this::isElector).forEach(electors::add);
+            estate.members()
+                    .live()
+                    .map(Member::name)
+                    .filter(name -> !estate.mesh().isReachable(name))
+                    .forEach(electors::add);
+            return Math.max(electors.size(), init.count()) / 2 + 1;
         }
         int voters = init.count() == 0 ? estate.mesh().voters() : init.count();
         return voters == 0 ? 0 : voters / 2 + 1;
     }
 
-    private boolean mayBeElector(Member member) {
-        PeerName name = member.name();
-        return name.equals(estate.self()) || !estate.mesh().isReachable(name) || isElector(name);
-    }
-
     /** A peer without a usage record runs without IPAM. An observer votes only if all are. */
     private boolean isElector(PeerName peer) {
         boolean areAllObservers = estate.config().init().mode() == IpamInit.Mode.OBSERVER;
-        return estate.mesh().isReachable(peer)
-                && estate.others()
-                        .of(peer)
-                        .filter(it -> areAllObservers || !it.has(UsageRecord.IS_OBSERVER))
-                        .isPresent();
+        return estate.others()
+                .of(peer)
+                .filter(it -> areAllObservers || !it.has(UsageRecord.IS_OBSERVER))
+                .isPresent();
     }
 
     private void propose() {

@@ -168,6 +168,11 @@ public final class Ipam {
         return join.offer(issuer);
     }
 
+    /** The offer of a host without IPAM, which neither brings a ring nor needs one. */
+    public static byte[] offerWithoutIpam() {
+        return new byte[1];
+    }
+
     /** Whether the issuer may admit a host with this {@link #offerRing}. Changes nothing. */
     public boolean acceptsOffer(byte[] offer) {
         return join.offers().fits(offer);

@@ -1,5 +1,6 @@
 package weave.gossip.ipam;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -62,14 +63,14 @@ final class RingOffer {
      * @param offer empty from a host that runs an older version, which may bring a ring
      */
     void admitted(byte[] offer) {
-        if (!estate.ring().isEmpty()) {
+        if (!estate.ring().isEmpty() || Arrays.equals(offer, Ipam.offerWithoutIpam())) {
             return;
         }
         Optional<Ring> theirs = RingDescription.decode(offer);
         allocator.event(() -> {
             if (theirs.isPresent() && !RingDescription.exists(theirs.get())) {
-                if (theirs.get().universe().equals(estate.universe())) {
-                    election.cryHeard();
+                if (estate.paxos().isElector()) {
+                    election.begin();
                 }
             } else if (theirs.filter(this::adopt).isEmpty()) {
                 awaitArrival(theirs.map(ring -> ring.with(List.of())));

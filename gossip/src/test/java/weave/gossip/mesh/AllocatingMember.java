@@ -39,6 +39,9 @@ final class AllocatingMember {
     final Map<String, byte[]> state = new HashMap<>();
     Ipam ipam;
 
+    /** Whether the next start finds a damaged state file. */
+    boolean isStateLost;
+
     private final VirtualLoop loop;
     private final Random random;
     private final IpamInit init;
@@ -151,7 +154,7 @@ final class AllocatingMember {
         ipam =
                 Ipam.start(
                         new IpamConfig(name(), nickname, RANGE, RANGE, init),
-                        new HostInventory(Map.of(), false),
+                        new HostInventory(Map.of(), isStateLost),
                         loop,
                         new Reach(router()),
                         new Store(),

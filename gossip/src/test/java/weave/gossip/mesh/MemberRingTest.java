@@ -92,6 +92,26 @@ class MemberRingTest {
     }
 
     @Test
+    void shouldWaitForTheNetworkWhenItJoinsAfterItHadHeardThatThereIsNoRing()
+            throws MembershipException {
+        found("consensus");
+        founder.allocate("first");
+        AllocatingMember joiner = host("consensus");
+        // An interim key, after the loss of all files.
+        joiner.member.found();
+        joiner.isStateLost = true;
+        joiner.restart();
+        loop.runSeconds(15);
+        joiner.member.use(joiner.admit(founder, token, joiner.prepare(founder)).orElseThrow());
+        CompletableFuture<Cidr> answer = joiner.request("waiting");
+        loop.runSeconds(120);
+        assertFalse(answer.isDone());
+        joiner.connect(founder);
+        assertTrue(loop.runUntil(15, answer::isDone));
+        assertEquals(BLOCK, joiner.owned());
+    }
+
+    @Test
     void shouldStopWaitingWhenTheLastOtherMemberIsRevoked() throws MembershipException {
         found("consensus");
         AllocatingMember gone = joined("consensus");

@@ -9,7 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -25,7 +29,8 @@ class JoinIT {
     @RegisterExtension final Lab lab = Lab.sleeve();
 
     @Test
-    void shouldJoinFromBehindNatAndFindAMemberWhenTheIssuerIsOff() throws IOException {
+    void shouldJoinFromBehindNatAndFindAMemberWhenTheIssuerIsOffAndTheStateIsLost()
+            throws IOException {
         Host issuer = lab.host("issuer");
         Host second = lab.host("second");
         Host inside = lab.host("inside");
@@ -56,6 +61,7 @@ class JoinIT {
         awaitRemembered(inside, second);
 
         Stream.of(issuer, second, inside).forEach(Host::kill);
+        Files.delete(inside.folder().resolve("weavestate.db"));
         second.start();
         inside.start();
 
@@ -120,7 +126,7 @@ class JoinIT {
         String first = invite(issuer);
         assertJoined(weave(joiner, "join", first));
         right.awaitReaches(left, Host.SOON);
-        assertRefused(weave(joiner, "join", invite(other)), "belongs to another network");
+        assertRefused(weave(joiner, "join", invite(other)), "with --replace");
 
         weave(issuer, "revoke", "joiner").orFail();
         right.awaitCutOffFrom(left, Host.SOON);
@@ -192,6 +198,97 @@ class JoinIT {
         assertTrue(weave(issuer, "revoke", "clone").orFail().contains("revoked already"));
     }
 
+    @Test
+    @Soak
+    void shouldAdmitOneAndKeepTheOtherTokenWhenTwoHostsBringRingsAtOnce() {
+        Host issuer = lab.host("issuer");
+        List<Host> joiners = List.of(lab.host("second"), lab.host("third"));
+        lab.network(Lab.ETHERNET_MTU, issuer, joiners.getFirst(), joiners.getLast());
+        issuer.start();
+        Map<Host, String> tokens = new LinkedHashMap<>();
+        for (Host host : joiners) {
+            host.start();
+            host.weave("expose").orFail();
+            tokens.put(host, invite(issuer));
+        }
+        Map<Host, CompletableFuture<Result>> results = new LinkedHashMap<>();
+        tokens.forEach((host, token) ->
+                results.put(
+                        host,
+                        CompletableFuture.supplyAsync(
+                                () -> weave(host, "join", token), Thread::startVirtualThread)));
+        List<Host> refused =
+                joiners.stream().filter(it -> results.get(it).join().exit() != 0).toList();
+        assertEquals(1, refused.size());
+        Host late = refused.getFirst();
+        assertRefused(results.get(late).join(), "run `weave hide`");
+        late.weave("hide").orFail();
+        assertJoined(weave(late, "join", tokens.get(late)));
+        assertTrue(issuer.weave("ipam", "check").orFail().startsWith("ok: 3 peer"));
+    }
+
+    @Test
+    @Soak
+    void shouldJoinWhenNewHostsHaveFoundEachOtherByAPeerSource() throws IOException {
+        Host issuer = lab.host("issuer");
+        Host second = lab.host("second");
+        Host third = lab.host("third");
+        lab.network(Lab.ETHERNET_MTU, issuer, second, third);
+        issuer.start();
+        String token = invite(issuer, "--reusable");
+        Path list =
+                Files.writeString(
+                        issuer.folder().resolve("list"), second.address() + " " + third.address());
+        Stream.of(second, third)
+                .forEach(host -> host.start("--peers-file=" + list, "--ipalloc-init=observer"));
+        second.awaitConnectedTo(third);
+        Stream.of(second, third).forEach(host -> assertJoined(weave(host, "join", token)));
+        second.awaitConnectedTo(issuer, third);
+    }
+
+    @Test
+    @Soak
+    void shouldKeepItsContainersWhenItReplacesANetworkThatHasLostItsAdministrator() {
+        Host lost = lab.host("lost");
+        Host second = lab.host("second");
+        Host third = lab.host("third");
+        lab.network(Lab.ETHERNET_MTU, lost, second, third);
+        Stream.of(lost, second, third).forEach(host -> host.start("--restrict-rmpeer"));
+        String token = invite(lost, "--reusable");
+        Stream.of(second, third).forEach(host -> assertJoined(weave(host, "join", token)));
+        Container left = lab.attached(second);
+        Container right = lab.attached(third);
+        lost.terminate();
+        assertRefused(weave(third, "rmpeer", "lost"), "add --force");
+        String next = invite(second, "--new-network");
+        assertRefused(weave(third, "join", next), "with --replace");
+        assertJoined(weave(third, "join", "--replace", next));
+        right.awaitReaches(left, Host.SOON);
+        assertFalse(weave(third, "rmpeer", "--force", "lost").orFail().startsWith("0 IPs"));
+    }
+
+    @Test
+    @Soak
+    void shouldJoinAgainWhenAnEphemeralHostReturnsAfterItHasExpired() {
+        Host issuer = lab.host("issuer");
+        Host instance = lab.host("instance");
+        lab.network(Lab.ETHERNET_MTU, issuer, instance);
+        Stream.of(issuer, instance).forEach(Host::start);
+        String token = invite(issuer, "--reusable", "--ephemeral=10s");
+        assertJoined(weave(instance, "join", token));
+        instance.kill();
+        Await.until(
+                "the instance has expired",
+                Duration.ofMinutes(2),
+                () -> !weave(issuer, "members").orFail().contains("instance"));
+        assertFalse(issuer.get("/status/ipam").contains("instance"));
+        instance.start();
+        weave(instance, "join", token).orFail();
+        instance.awaitConnectedTo(issuer);
+        instance.weave("expose").orFail();
+        assertTrue(issuer.weave("ipam", "check").orFail().startsWith("ok: 2 peer"));
+    }
+
     private static void behindNat(Host inside, NetworkNamespace router) {
         inside.plug(router, "lan", "10.98.0.2", Lab.ETHERNET_MTU);
         router.ip("addr add 10.98.0.1/24 dev lan");
@@ -201,7 +298,7 @@ class JoinIT {
     }
 
     private static void awaitRemembered(Host host, Host member) {
-        Path state = host.folder().resolve("weavestate.db");
+        Path state = host.folder().resolve("weaveidentity.peers");
         Await.until(
                 host.nickname() + " has saved the address of " + member.nickname(),
                 Host.SOON,

@@ -175,10 +175,9 @@ public final class JoinService implements Service {
                 .orElse(hasSource);
     }
 
-    /** A host without IPAM offers nothing. */
     private String offerTo(PeerName issuer) {
-        return ipam.map(own -> Base64.getUrlEncoder().encodeToString(own.offerRing(issuer)))
-                .orElse("");
+        byte[] offer = ipam.map(own -> own.offerRing(issuer)).orElseGet(Ipam::offerWithoutIpam);
+        return Base64.getUrlEncoder().encodeToString(offer);
     }
 
     private static PeerName issuerIn(Request request) {
