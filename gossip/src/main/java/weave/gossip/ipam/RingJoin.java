@@ -76,7 +76,7 @@ final class RingJoin {
     }
 
     /**
-     * The ring that this host keeps. An issuer without one gets half of the free space in it, so
+     * The ring that this host keeps. An issuer without one gets a share of the free space in it, so
      * that it can allocate even if this host never connects. Nothing is granted here yet.
      */
     byte[] offer(PeerName issuer) {
