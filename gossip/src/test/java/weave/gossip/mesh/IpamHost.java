@@ -1,5 +1,6 @@
 package weave.gossip.mesh;
 
+import weave.gossip.membership.Membership;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipChannel;
@@ -52,11 +54,12 @@ final class IpamHost {
     /** Why saving fails; {@code null} if it works. */
     String diskFailure;
 
+    /** Starts the router from a seed. */
+    LongFunction<TestPeer> routers;
+
     private final VirtualLoop loop;
-    private final InMemoryNetwork network;
     private final RandomGenerator random;
     private final IpamInit init;
-    private final boolean takesDeltas;
     private TestPeer peer;
     private Ipam ipam;
     private int incarnation;
@@ -72,11 +75,10 @@ final class IpamHost {
         this.number = number;
         this.nameNumber = number;
         this.loop = loop;
-        this.network = network;
         this.random = random;
         this.universe = universe;
         this.init = init;
-        this.takesDeltas = takesDeltas;
+        this.routers = seed -> TestPeer.start(loop, network, number, nameNumber, seed, b -> b.topologyDeltas(takesDeltas));
     }
 
     boolean isUp() {
@@ -106,14 +108,7 @@ final class IpamHost {
 
     void start(List<IpamHost> others, HostInventory inventory) {
         QuietIpamLog.begin();
-        peer =
-                TestPeer.start(
-                        loop,
-                        network,
-                        number,
-                        nameNumber,
-                        random.nextLong(),
-                        b -> b.topologyDeltas(takesDeltas));
+        peer = routers.apply(random.nextLong());
         IpamConfig config = new IpamConfig(name(), "host" + number, universe, universe, init);
         Reach reach = new Reach(peer.router, knowsIncarnations);
         Disk store = new Disk(incarnation);
@@ -192,6 +187,11 @@ final class IpamHost {
         @Override
         public List<String> missingPeers() {
             return router.missingPeers();
+        }
+
+        @Override
+        public Optional<Membership> membership() {
+            return router.membership().current();
         }
 
         @Override

@@ -1,148 +1,164 @@
 package weave.gossip.mesh;
 
-import static java.util.stream.Collectors.toMap;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
-import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipChannel;
 import weave.gossip.channel.GossipData;
 import weave.gossip.channel.GossipSender;
-import weave.gossip.membership.LogRecord;
+import weave.gossip.crypto.Keyring;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import weave.gossip.membership.Member;
 import weave.gossip.membership.MemberKey;
 import weave.gossip.membership.MeshMembership;
-import weave.gossip.membership.Statement;
+import java.util.Optional;
+import weave.core.peer.PeerName;
+import weave.gossip.membership.Roster;
+import java.util.Set;
+import java.util.stream.Stream;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static java.util.stream.Collectors.toMap;
 import weave.gossip.mesh.MembershipModel.Event;
 
-/**
- * Compares running hosts with the {@link MembershipModel}. What a host knows is read from its disk.
- */
+/** Compares the rosters, connections and routes of running hosts with their {@link MembershipModel}. */
 final class MembershipChecker {
-    private final Map<LogRecord, Event> events = new HashMap<>();
-    private final IdentityHashMap<List<LogRecord>, MembershipModel> views = new IdentityHashMap<>();
+    static final double REVOCATION_SECONDS = 5;
 
-    /** The running hosts. */
-    private final Map<TestMember, Probe> probes = new LinkedHashMap<>();
+    /** Longer than the longest pause between two attempts to connect. */
+    private static final double SETTLING_SECONDS = 900;
 
-    /** Kept for later, because the mesh catches what a channel throws. */
-    private final List<String> violations = new ArrayList<>();
+    private final HistoryNetwork network;
+    private final Map<HistoryHost, Probe> probes = new LinkedHashMap<>();
 
-    private Event founding;
-    private Event expected;
-    int probesReceived;
-    int largestCircle;
-
-    /** Says what the next new record stands for; {@code null} if none may appear. */
-    void expect(Event next) {
-        expected = next;
+    MembershipChecker(HistoryNetwork network) {
+        this.network = network;
     }
 
-    Event eventOf(LogRecord record) {
-        if (!events.containsKey(record) && !isRelisting(record)) {
-            assertNotNull(expected, () -> "nobody has asked for " + record);
-            expected.record = record;
-            if (expected.authority == null) {
-                expected.authority = termOf(record);
-            }
-            events.put(record, expected);
-            founding = founding == null ? expected : founding;
-            expected = null;
-        }
-        return events.get(record);
-    }
-
-    MembershipModel viewOf(TestMember host) {
-        return views.computeIfAbsent(host.saved, saved -> modelOf(saved.stream()));
-    }
-
-    void started(TestMember host) {
+    void started(HistoryHost host) {
         probes.put(host, new Probe(host));
-    }
-
-    void stopped(TestMember host) {
-        probes.remove(host);
-    }
-
-    List<TestMember> running() {
-        return List.copyOf(probes.keySet());
-    }
-
-    /** The running hosts with a certificate, valid or not. */
-    List<TestMember> certified() {
-        return probes.keySet().stream().filter(host -> host.identity != null).toList();
     }
 
     /** Every host broadcasts, and sends to each name. */
     void sendProbes() {
-        for (TestMember host : certified()) {
+        for (HistoryHost host : network.hosts(HistoryHost::isUp)) {
             GossipSender sender = probes.get(host).sender;
             sender.broadcast(new Ping());
-            host.peer.router.peers().all().forEach(it -> sender.unicast(it.name(), new byte[1]));
+            host.router().peers().all().forEach(it -> sender.unicast(it.name(), new byte[1]));
         }
     }
 
     /** What holds after every task of the loop. */
     void checkConnections() {
-        assertEquals(List.of(), violations);
         probes.values().forEach(Probe::checkIfChanged);
     }
 
-    private void checkConnections(TestMember host) {
-        MembershipModel view = viewOf(host);
-        for (MeshMembership.Neighbour it : host.peer.router.membership().neighbours()) {
-            MemberKey key = it.key().orElseThrow(() -> new AssertionError(host + " keeps " + it));
-            assertFalse(view.isRevoked(key), () -> host + " keeps revoked " + it);
-            assertTrue(
-                    view.isLive(key) || mayBeAhead(view, key),
-                    () -> host + " keeps " + view.statuses.get(key) + " " + it);
+    void checkRosters() {
+        for (HistoryHost host : network.certified()) {
+            checkConnections(host);
+            MembershipModel view = viewOf(host);
+            Roster roster = host.membership().roster();
+            assertEquals(view.statuses, roster.members().stream().collect(toMap(Member::key, Member::status)), "the roster of " + host);
+            assertEquals(view.revokedNames, roster.revokedNames(), "the revoked names of " + host);
+            assertTrue(view.statuses.containsValue(Member.Status.ADMINISTRATOR) || hasAdministratorLeft(view), "no administrator");
+            for (PeerName name : view.holders.keySet()) {
+                if (!name.equals(host.name()) || view.isLive(host.key())) {
+                    assertEquals(view.groupsOf(name), host.router().membership().groupsOf(name), "groups");
+                }
+            }
         }
     }
 
-    void checkRosters() {
-        for (TestMember host : certified()) {
-            checkConnections(host);
-            MembershipModel view = viewOf(host);
-            List<Member> members = host.membership().roster().members();
-            assertEquals(
-                    view.statuses,
-                    members.stream().collect(toMap(Member::key, Member::status)),
-                    "the roster of " + host.number);
-            assertTrue(members.stream().anyMatch(it -> it.status() == Member.Status.ADMINISTRATOR));
-        }
+    /** Waits until all hosts that can connect have done so and agree, and checks the result. */
+    void settle() {
+        network.note("settle");
+        List<HistoryHost.Records> before;
+        do {
+            network.await(SETTLING_SECONDS, () -> disagreement().or(this::missingLink).or(network.documents::disagreement));
+            before = network.hosts.stream().map(it -> it.known).toList();
+            network.pass(REVOCATION_SECONDS);
+        } while (!before.equals(network.hosts.stream().map(it -> it.known).toList()));
+        staleRoute().ifPresent(_ -> network.note("stale route"));
+        // Topology gossip reaches a host only with high probability; the periodic round repairs it.
+        network.await(SETTLING_SECONDS, this::staleRoute);
     }
 
     /** A pair of neighbours with different records. */
     Optional<String> disagreement() {
-        for (TestMember host : certified()) {
-            for (TestMember other : neighboursOf(host)) {
+        for (HistoryHost host : network.certified()) {
+            for (HistoryHost other : neighboursOf(host)) {
                 if (!viewOf(host).events.equals(viewOf(other).events)) {
-                    return Optional.of(host.number + " and " + other.number + " disagree");
+                    return Optional.of(host + " and " + other + " disagree");
                 }
             }
         }
         return Optional.empty();
     }
 
+    /** The neighbours that have proved a member's key. */
+    List<HistoryHost> neighboursOf(HistoryHost host) {
+        List<MemberKey> keys = host.router().membership().neighbours().stream().flatMap(it -> it.key().stream()).toList();
+        return network.certified().stream().filter(other -> keys.contains(other.key())).toList();
+    }
+
+    private void checkConnections(HistoryHost host) {
+        for (MeshMembership.Neighbour it : host.router().membership().neighbours()) {
+            if (it.key().isPresent()) {
+                MembershipModel view = viewOf(host);
+                MemberKey key = it.key().get();
+                assertTrue(it.isEncrypted(), () -> host + " keeps unencrypted " + it);
+                assertFalse(view.isRevoked(key), () -> host + " keeps revoked " + it);
+                assertTrue(view.isLive(key) || mayBeAhead(view, key), () -> host + " keeps " + view.statuses.get(key) + " " + it);
+            } else {
+                assertTrue(admitsStranger(host, it.name(), it.isEncrypted()), () -> host + " keeps " + it);
+            }
+        }
+    }
+
+    private boolean admitsStranger(HistoryHost host, PeerName name, boolean isEncrypted) {
+        boolean isOpen = host.keyring.acceptsUnencrypted() || (host.identity == null && !host.hasPassword());
+        return (isEncrypted ? host.hasPassword() : isOpen) && (host.identity == null || viewOf(host).admitsStranger(name));
+    }
+
+    private boolean hasAdministratorLeft(MembershipModel view) {
+        return view.events.stream().anyMatch(it -> it.kind == MembershipModel.Kind.APPOINT && view.statuses.get(it.subject) == Member.Status.LEFT);
+    }
+
+    private Optional<String> missingLink() {
+        for (HistoryHost host : network.hosts) {
+            for (HistoryHost other : host.directPeers) {
+                if (network.canDial(host, other)
+                        && !host.daemon.peer().isEstablishedWith(other.daemon.peer())
+                        && !isClone(host) && !isClone(other)
+                        && admits(host, other) && admits(other, host)) {
+                    return Optional.of(host + " is not connected to " + other);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Of two admitted hosts with one name, one is kept out. It may stay out until it restarts. */
+    private boolean isClone(HistoryHost host) {
+        return host.hasYielded() || network.hosts(it -> it != host && it.isUp() && it.name().equals(host.name())).stream().anyMatch(it -> it.daemon.peer().establishedCount() > 0);
+    }
+
+    /** Whether a host must admit another, given the certificates that the other can show. */
+    private boolean admits(HistoryHost host, HistoryHost other) {
+        if (host.identity == null || other.identity == null) {
+            return admitsStranger(host, other.name(), host.hasPassword() && other.hasPassword());
+        }
+        Stream<Event> shown = other.membership().credential().path().stream().map(it -> network.ledger.eventOf(it.id()));
+        MembershipModel view = viewOf(host);
+        return (other.identity.certificate().grant().isEphemeral() ? view : view.with(shown)).isLive(other.key());
+    }
+
     /** A revoked host that is still in another's topology, or in its forwarding table. */
-    Optional<String> staleRoute() {
-        for (TestMember host : certified()) {
+    private Optional<String> staleRoute() {
+        for (HistoryHost host : network.certified()) {
             for (PeerName name : viewOf(host).revokedNames) {
-                boolean isKnown =
-                        host.peer.router.peers().find(name).isPresent()
-                                || certified().stream().anyMatch(via -> leads(host, name, via));
-                if (isKnown && !name.equals(host.peer.name) && !hasUnlistedHolder(host, name)) {
+                boolean isKnown = host.router().peers().find(name).isPresent() || network.hosts.stream().anyMatch(via -> leads(host, name, via));
+                if (isKnown && !name.equals(host.name()) && !hasUnlistedHolder(host, name)) {
                     return Optional.of(host + " has a route to " + name);
                 }
             }
@@ -150,79 +166,29 @@ final class MembershipChecker {
         return Optional.empty();
     }
 
-    /** Whether a host would admit another, given the certificates that the other can show. */
-    boolean admits(TestMember host, TestMember other) {
-        Stream<LogRecord> shown = other.membership().credential().path().stream();
-        return modelOf(Stream.concat(host.saved.stream(), shown)).isLive(other.key());
-    }
-
-    List<TestMember> neighboursOf(TestMember host) {
-        List<MemberKey> keys =
-                host.peer.router.membership().neighbours().stream()
-                        .flatMap(it -> it.key().stream())
-                        .toList();
-        return certified().stream().filter(other -> keys.contains(other.key())).toList();
-    }
-
-    /** Returns {@code null} for the founding record. */
-    private Event termOf(LogRecord record) {
-        return events.values().stream()
-                .filter(it -> it.record.id().equals(record.term()))
-                .findAny()
-                .orElse(null);
-    }
-
-    /** The one record that needs no command: an issuer repeats a certificate that it has lost. */
-    private boolean isRelisting(LogRecord record) {
-        if (!(record.statement() instanceof Statement.Certificate it) || it.isAdministrator()) {
-            return false;
-        }
-        for (Event lost : events.values()) {
-            if (lost.invitation != null && it.key().equals(lost.subject)) {
-                Event again = new Event(MembershipModel.Kind.ADMIT, termOf(record));
-                assertTrue(again.isBy(lost.authority.subject), "relisted by another");
-                again.record = record;
-                again.subject = lost.subject;
-                again.name = lost.name;
-                again.invitation = lost.invitation;
-                events.put(record, again);
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private MembershipModel modelOf(Stream<LogRecord> records) {
-        MembershipModel model =
-                new MembershipModel(
-                        Stream.concat(Stream.of(founding), records.map(this::eventOf)).toList());
-        largestCircle = Math.max(largestCircle, model.largestCircle);
-        return model;
-    }
-
     /** Whether a key has a certificate that a view lacks, and that would be valid there. */
     private boolean mayBeAhead(MembershipModel view, MemberKey key) {
-        for (Event event : events.values()) {
-            if (event.name != null && event.subject.equals(key) && !view.events.contains(event)) {
-                List<Event> more = new ArrayList<>(view.events);
-                Stream.iterate(event, it -> it != null, it -> it.authority).forEach(more::add);
-                if (!Set.of(Member.Status.VOID, Member.Status.REVOKED)
-                        .contains(new MembershipModel(more).statuses.get(key))) {
-                    return true;
-                }
+        return network.ledger.certificatesOf(key).filter(it -> !view.events.contains(it)).anyMatch(event -> {
+            Stream<Event> issuers = Stream.iterate(event.authority, it -> it != null, it -> it.authority);
+            if (event.grant.isEphemeral()) {
+                return !view.statuses.containsKey(key) && !view.hasListed(event) && view.with(issuers).isRunning(event.authority);
             }
-        }
-        return false;
+            Member.Status status = view.with(Stream.concat(Stream.of(event), issuers)).statuses.get(key);
+            return !Set.of(Member.Status.VOID, Member.Status.REVOKED, Member.Status.LEFT).contains(status);
+        });
     }
 
     /** A host that has joined again under a revoked name, with a record that has not arrived. */
-    private boolean hasUnlistedHolder(TestMember host, PeerName name) {
-        return certified().stream()
-                .anyMatch(it -> it.peer.name.equals(name) && mayBeAhead(viewOf(host), it.key()));
+    private boolean hasUnlistedHolder(HistoryHost host, PeerName name) {
+        return network.certified().stream().anyMatch(it -> it.name().equals(name) && mayBeAhead(viewOf(host), it.key()));
     }
 
-    private static boolean leads(TestMember host, PeerName name, TestMember via) {
-        return host.peer.table.currentAcquire().nextHop(name.value()) == via.peer.name.value();
+    private static boolean leads(HistoryHost host, PeerName name, HistoryHost via) {
+        return host.daemon.peer().table.currentAcquire().nextHop(name.value()) == via.name().value();
+    }
+
+    private MembershipModel viewOf(HistoryHost host) {
+        return network.ledger.viewOf(host);
     }
 
     private record Ping() implements GossipData {
@@ -238,34 +204,39 @@ final class MembershipChecker {
     }
 
     private final class Probe implements GossipChannel {
-        private final TestMember host;
+        private final HistoryHost host;
         private final GossipSender sender;
-        private MembershipModel checkedView;
+        private HistoryHost.Records checkedRecords;
+        private Keyring checkedKeyring;
         private long checkedVersion;
 
-        Probe(TestMember host) {
+        Probe(HistoryHost host) {
             this.host = host;
-            this.sender = host.peer.router.registerChannel("probe", this);
+            this.sender = host.router().registerChannel("probe", this);
         }
 
         /** A host's own record gets a new version with each change of its connections. */
+        @SuppressWarnings("ReferenceEquality")
         void checkIfChanged() {
-            long version = host.peer.router.peers().self().version();
-            if (host.identity != null
-                    && (viewOf(host) != checkedView || version != checkedVersion)) {
-                checkedView = viewOf(host);
+            if (!host.isUp()) {
+                return;
+            }
+            long version = host.router().peers().self().version();
+            if (host.known != checkedRecords || host.keyring != checkedKeyring || version != checkedVersion) {
+                checkedRecords = host.known;
+                checkedKeyring = host.keyring;
                 checkedVersion = version;
                 checkConnections(host);
+                network.duplicates.connectionsChanged(host);
             }
         }
 
         @Override
         public void onUnicast(PeerName source, byte[] data) {
-            probesReceived++;
-            if (viewOf(host).revokedNames.contains(source)
-                    && !source.equals(host.peer.name)
-                    && !host.peer.router.isNeighbour(source)) {
-                violations.add(host.number + " has taken gossip of " + source);
+            if (host.identity != null) {
+                network.count("probes");
+                boolean isRevoked = viewOf(host).revokedNames.contains(source) && !source.equals(host.name()) && !host.router().isNeighbour(source);
+                network.guard(() -> assertFalse(isRevoked, () -> host + " has taken gossip of " + source));
             }
         }
 

@@ -1,5 +1,8 @@
 package weave.gossip.mesh;
 
+import weave.gossip.membership.Grant;
+import java.util.Optional;
+import weave.gossip.membership.TestDocuments;
 import static java.util.stream.Collectors.toSet;
 
 import java.util.ArrayDeque;
@@ -21,7 +24,7 @@ import weave.gossip.membership.MemberKey;
 /**
  * Who is a member for a host that knows some events, by the rules of docs/protocol/membership.md.
  * An event is what an administrator was asked to do. Its record supplies only its seniority, and
- * for a join the term of the issuer.
+ * for a join the term of the issuer. Documents add departures and ephemeral hosts.
  */
 final class MembershipModel {
     enum Kind {
@@ -52,6 +55,12 @@ final class MembershipModel {
         /** The appointments that a demotion ends. */
         List<Event> ended = List.of();
 
+        /** What an invitation gives, or a certificate has from it. */
+        Grant grant = Grant.NONE;
+
+        /** Whether a revocation only records a departure. */
+        boolean isDeparture;
+
         Event(Kind kind, Event authority) {
             this.kind = kind;
             this.authority = authority;
@@ -73,6 +82,13 @@ final class MembershipModel {
         }
     }
 
+    /**
+     * The ephemeral hosts of one appointment.
+     *
+     * @param certificates in the order of the list
+     */
+    record Listing(Event appointment, long version, List<Event> certificates, Set<Event> expired) {}
+
     private static final Comparator<Event> SENIORITY =
             Comparator.comparing(event -> event.record, LogRecord.ORDER);
 
@@ -88,21 +104,52 @@ final class MembershipModel {
 
     private final List<Event> standing = new ArrayList<>();
 
-    MembershipModel(Collection<Event> known) {
+    /** The first valid certificate of each key, or else its first. */
+    private final Map<MemberKey, Event> certificates = new HashMap<>();
+
+    private final Set<MemberKey> departed;
+    private final List<Listing> listings;
+
+    /**
+     * @param departed the keys with a departure that is not in the log yet
+     */
+    MembershipModel(Collection<Event> known, Set<MemberKey> departed, List<Listing> listings) {
+        this.departed = departed;
+        this.listings = listings;
         events = known.stream().distinct().sorted(SENIORITY).toList();
         decide(of(Kind.REVOKE, Kind.DEMOTE).filter(cut -> !cut.voids(cut)).toList());
-        Map<MemberKey, Event> certificates = new HashMap<>();
         of(Kind.ADMIT, Kind.APPOINT)
                 .sorted(Comparator.comparing(it -> !isValid(it)))
                 .forEach(it -> certificates.putIfAbsent(it.subject, it));
-        certificates.forEach((key, it) -> {
-            statuses.put(key, isValid(it) ? Status.DISPLACED : Status.VOID);
-            revokedNames.add(it.name);
-        });
-        statuses.replaceAll((key, status) -> isRevoked(key) ? Status.REVOKED : status);
+        certificates.forEach((key, it) -> statuses.put(key, endOf(key).orElse(isValid(it) ? Status.DISPLACED : Status.VOID)));
         running().forEach(it -> claim(certificates.get(it.subject), Status.ADMINISTRATOR));
         certificates.values().stream().sorted(SENIORITY).forEach(it -> claim(it, Status.MEMBER));
+        addEphemeralHosts();
+        certificates.values().stream().filter(it -> statuses.get(it.subject) != Status.LEFT).forEach(it -> revokedNames.add(it.name));
         revokedNames.removeAll(holders.keySet());
+    }
+
+    /** The same documents with more events. */
+    MembershipModel with(Stream<Event> more) {
+        return new MembershipModel(Stream.concat(events.stream(), more).toList(), departed, listings);
+    }
+
+    Set<String> groupsOf(PeerName name) {
+        return holders.containsKey(name) ? Set.copyOf(certificates.get(holders.get(name)).grant.groups()) : Set.of();
+    }
+
+    /** Whether a password admits a host under this name. */
+    boolean admitsStranger(PeerName name) {
+        return !revokedNames.contains(name) && groupsOf(name).isEmpty();
+    }
+
+    /** Whether an ephemeral host's certificate is no newer than its issuer's list. */
+    boolean hasListed(Event certificate) {
+        return listings.stream().anyMatch(it -> it.appointment() == certificate.authority && it.version() >= TestDocuments.clockOf(certificate.record));
+    }
+
+    boolean isRunning(Event appointment) {
+        return running().anyMatch(it -> it == appointment);
     }
 
     boolean isLive(MemberKey key) {
@@ -123,12 +170,33 @@ final class MembershipModel {
     }
 
     boolean isWithdrawn(Event invitation) {
-        return running().noneMatch(invitation.authority::equals)
+        return !isRunning(invitation.authority)
                 || of(Kind.WITHDRAW).anyMatch(it -> it.invitation == invitation && isValid(it));
     }
 
     boolean isUsed(Event invitation) {
-        return of(Kind.ADMIT, Kind.APPOINT).anyMatch(it -> it.invitation == invitation);
+        return Stream.concat(of(Kind.ADMIT, Kind.APPOINT), certificates.values().stream()).anyMatch(it -> it.invitation == invitation);
+    }
+
+    private Optional<Status> endOf(MemberKey key) {
+        if (standing.stream().anyMatch(it -> it.kind == Kind.REVOKE && !it.isDeparture && it.subject.equals(key))) {
+            return Optional.of(Status.REVOKED);
+        }
+        return Optional.of(Status.LEFT).filter(_ -> isRevoked(key) || departed.contains(key));
+    }
+
+    /** They get only the names that no permanent host has. One list can expire a host for all. */
+    private void addEphemeralHosts() {
+        List<Listing> valid = listings.stream().filter(it -> isRunning(it.appointment())).toList();
+        for (Listing listing : valid) {
+            for (Event it : listing.certificates()) {
+                if (events.contains(it.authority) && certificates.putIfAbsent(it.subject, it) == null) {
+                    boolean isExpired = valid.stream().anyMatch(one -> one.expired().contains(it));
+                    statuses.put(it.subject, endOf(it.subject).orElse(isExpired ? Status.EXPIRED : Status.DISPLACED));
+                    claim(it, Status.MEMBER);
+                }
+            }
+        }
     }
 
     private Stream<Event> of(Kind... kinds) {

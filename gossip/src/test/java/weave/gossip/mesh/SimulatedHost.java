@@ -72,6 +72,12 @@ final class SimulatedHost {
         hasState = false;
     }
 
+    /** Leaves no container, no state and no trace of either. */
+    void reinstall() {
+        powerOff();
+        deleteState();
+    }
+
     void restoreState(Map<String, byte[]> backup) {
         kill();
         daemon.disk.clear();

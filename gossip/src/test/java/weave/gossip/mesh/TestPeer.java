@@ -22,7 +22,7 @@ final class TestPeer {
 
     private TestPeer(
             ControlLoop loop,
-            InMemoryNetwork network,
+            Transport transport,
             InetAddress host,
             long seed,
             MeshConfig config) {
@@ -34,7 +34,7 @@ final class TestPeer {
                 new MeshRouter(
                         config,
                         loop,
-                        network.transport(host),
+                        transport,
                         List.of(overlay),
                         table,
                         new Random(seed));
@@ -62,11 +62,22 @@ final class TestPeer {
             int nameNumber,
             long seed,
             UnaryOperator<MeshConfig.Builder> options) {
+        Transport transport = network.transport(hostOf(hostNumber));
+        return start(loop, transport, hostNumber, nameNumber, seed, options);
+    }
+
+    static TestPeer start(
+            ControlLoop loop,
+            Transport transport,
+            int hostNumber,
+            int nameNumber,
+            long seed,
+            UnaryOperator<MeshConfig.Builder> options) {
         MeshConfig.Builder builder =
                 MeshConfig.builder(nameOf(nameNumber), "host" + hostNumber)
                         .host(hostOf(hostNumber));
         return new TestPeer(
-                loop, network, hostOf(hostNumber), seed, options.apply(builder).build());
+                loop, transport, hostOf(hostNumber), seed, options.apply(builder).build());
     }
 
     static PeerName nameOf(int number) {
