@@ -32,7 +32,6 @@ import weave.gossip.membership.Refusal;
 import weave.gossip.membership.Roster;
 import weave.gossip.membership.SignedDocument;
 import weave.gossip.membership.Statement;
-import weave.kernel.link.Neighbour;
 
 /**
  * Applies the roster to the mesh's connections, and announces new records and documents to the

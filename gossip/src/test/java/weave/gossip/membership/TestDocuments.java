@@ -2,6 +2,7 @@ package weave.gossip.membership;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+
 /** Shows the tests of other packages what documents contain. */
 public final class TestDocuments {
     private TestDocuments() {}
@@ -30,7 +31,9 @@ public final class TestDocuments {
     public static Map<LogRecord, Boolean> entriesOf(SignedDocument list) {
         Map<LogRecord, Boolean> entries = new LinkedHashMap<>();
         try {
-            EphemeralList.of(list).entries().forEach(it -> entries.put(it.record(), it.isExpired()));
+            EphemeralList.of(list)
+                    .entries()
+                    .forEach(it -> entries.put(it.record(), it.isExpired()));
         } catch (MembershipException e) {
             throw new AssertionError(e);
         }

@@ -1,16 +1,17 @@
 package weave.gossip.mesh;
 
-import weave.gossip.ipam.Cidr;
-import java.util.concurrent.CompletableFuture;
-import java.util.HashMap;
-import weave.gossip.ipam.HostInventory;
-import java.util.List;
-import java.util.Map;
-import weave.core.peer.PeerName;
-import weave.gossip.ipam.PeerStanding;
-import java.util.Random;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static weave.gossip.mesh.HistoryHost.RANGE;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import weave.core.peer.PeerName;
+import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.HostInventory;
+import weave.gossip.ipam.PeerStanding;
 
 /** The steps of a {@link NetworkHistory} that use addresses, or put them at risk. */
 final class AddressSteps {
@@ -96,7 +97,10 @@ final class AddressSteps {
         List.copyOf(host.machine.interfaces.keySet()).forEach(host.machine::detach);
         // A cancelled request may have been granted: its container has an address on no interface.
         if (host.isUp()) {
-            host.allocator().all().keySet().stream().sorted().toList().forEach(host.machine::detach);
+            host.allocator().all().keySet().stream()
+                    .sorted()
+                    .toList()
+                    .forEach(host.machine::detach);
         }
     }
 
@@ -122,7 +126,8 @@ final class AddressSteps {
 
     private void attach(String kind, HistoryHost host, String ident) {
         network.note(kind, host, ident);
-        CompletableFuture<Void> _ = host.machine.attach(ident).thenAccept(cidr -> checkHeld(host, ident, cidr));
+        CompletableFuture<Void> _ =
+                host.machine.attach(ident).thenAccept(cidr -> checkHeld(host, ident, cidr));
     }
 
     private void claim(HistoryHost host) {
@@ -130,37 +135,44 @@ final class AddressSteps {
         if (hasRoom(host)) {
             String ident = "c" + nextIdent++;
             network.note("claim", host, ident, cidr);
-            CompletableFuture<Void> _ = host.machine.attach(ident, cidr).thenRun(() -> checkHeld(host, ident, cidr));
+            CompletableFuture<Void> _ =
+                    host.machine.attach(ident, cidr).thenRun(() -> checkHeld(host, ident, cidr));
         }
     }
 
     private void checkHeld(HistoryHost host, String ident, Cidr cidr) {
-        network.guard(() -> assertTrue(host.allocator().all().getOrDefault(ident, List.of()).contains(cidr), () -> host + " has not recorded " + cidr));
+        network.guard(() ->
+                assertTrue(
+                        host.allocator().all().getOrDefault(ident, List.of()).contains(cidr),
+                        () -> host + " has not recorded " + cidr));
     }
 
     /** After a reboot this restores the saved address, unless another host has it by then. */
     private void expose(HistoryHost host) {
-        if (!host.machine.interfaces.containsKey(HostInventory.HOST) && !host.machine.isPending(HostInventory.HOST)) {
+        if (!host.machine.interfaces.containsKey(HostInventory.HOST)
+                && !host.machine.isPending(HostInventory.HOST)) {
             attach("expose", host, HostInventory.HOST);
         }
     }
 
     private void restartContainer(HistoryHost host) {
-        network.any(host.allocator().containers().stream().sorted().toList()).ifPresent(ident -> {
-            if (host.machine.interfaces.containsKey(ident)) {
-                network.note("stop container", host, ident);
-                host.machine.stopContainer(ident);
-            } else if (!host.machine.isPending(ident)) {
-                attach("start container", host, ident);
-            }
-        });
+        network.any(host.allocator().containers().stream().sorted().toList())
+                .ifPresent(ident -> {
+                    if (host.machine.interfaces.containsKey(ident)) {
+                        network.note("stop container", host, ident);
+                        host.machine.stopContainer(ident);
+                    } else if (!host.machine.isPending(ident)) {
+                        attach("start container", host, ident);
+                    }
+                });
     }
 
     private void detach(HistoryHost host) {
-        network.any(List.copyOf(host.machine.interfaces.keySet())).ifPresent(ident -> {
-            network.note("detach", host, ident);
-            host.machine.detach(ident);
-        });
+        network.any(List.copyOf(host.machine.interfaces.keySet()))
+                .ifPresent(ident -> {
+                    network.note("detach", host, ident);
+                    host.machine.detach(ident);
+                });
     }
 
     private void stop(String kind, HistoryHost host, Runnable damage) {
@@ -180,7 +192,10 @@ final class AddressSteps {
     }
 
     private void rollBack(HistoryHost host) {
-        stop("roll back state", host, () -> host.machine.restoreState(backups.getOrDefault(host, Map.of())));
+        stop(
+                "roll back state",
+                host,
+                () -> host.machine.restoreState(backups.getOrDefault(host, Map.of())));
         host.isUnspoilt = false;
         network.start(host);
         if (host.isInNetwork) {
@@ -191,7 +206,10 @@ final class AddressSteps {
     /** Runs a second host with the same name for a while, with or without a copy of the state. */
     private void cloneHost(HistoryHost twin) {
         // The copy of an administrator would sign records of its own.
-        if (!network.duplicates.isWhole() || !twin.isInNetwork || network.administrators().contains(twin) || twin.directPeers.isEmpty()) {
+        if (!network.duplicates.isWhole()
+                || !twin.isInNetwork
+                || network.administrators().contains(twin)
+                || twin.directPeers.isEmpty()) {
             return;
         }
         network.note("clone", twin);
@@ -201,13 +219,20 @@ final class AddressSteps {
         clone.stored = twin.stored;
         clone.keyring = twin.keyring;
         clone.directPeers.addAll(twin.directPeers);
-        boolean meetsOriginal = twin.directPeers.stream().anyMatch(it -> it.isUp() && !it.isBehindNat && it.router().isNeighbour(twin.name()));
+        boolean meetsOriginal =
+                twin.directPeers.stream()
+                        .anyMatch(it ->
+                                it.isUp()
+                                        && !it.isBehindNat
+                                        && it.router().isNeighbour(twin.name()));
         if (meetsOriginal) {
             clone.start();
             CompletableFuture<Cidr> answer = clone.machine.attach("c" + nextIdent++);
             network.pass(REPORT_SECONDS + 2);
             assertTrue(answer.isCompletedExceptionally(), "the clone was not refused");
-            assertTrue(network.duplicates.isWhole() && !twin.hasYielded(), "the clone has displaced the original");
+            assertTrue(
+                    network.duplicates.isWhole() && !twin.hasYielded(),
+                    "the clone has displaced the original");
             clone.kill();
         }
     }
@@ -217,7 +242,10 @@ final class AddressSteps {
             network.hosts.forEach(this::drain);
             network.pass(1);
         }
-        stop("change range", host, () -> host.daemon.universe = host.daemon.universe.equals(RANGE) ? WIDER : RANGE);
+        stop(
+                "change range",
+                host,
+                () -> host.daemon.universe = host.daemon.universe.equals(RANGE) ? WIDER : RANGE);
         host.isUnspoilt = false;
         network.start(host);
     }

@@ -1,32 +1,33 @@
 package weave.gossip.mesh;
 
-import weave.gossip.membership.Administration;
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
-import java.util.Collections;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import java.util.concurrent.Future;
-import weave.gossip.membership.Grant;
-import java.util.HashSet;
-import weave.gossip.membership.HostIdentity;
-import java.time.Instant;
-import weave.gossip.membership.JoinToken;
-import java.util.List;
-import weave.gossip.membership.Member;
-import weave.gossip.membership.MemberKey;
-import weave.gossip.membership.Membership;
-import weave.gossip.membership.MembershipException;
-import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.Random;
-import java.util.Set;
-import weave.gossip.membership.SignedDocument;
-import java.util.function.Supplier;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import weave.gossip.membership.Administration;
+import weave.gossip.membership.Grant;
+import weave.gossip.membership.HostIdentity;
+import weave.gossip.membership.JoinToken;
+import weave.gossip.membership.Member;
+import weave.gossip.membership.MemberKey;
+import weave.gossip.membership.Membership;
+import weave.gossip.membership.MembershipException;
+import weave.gossip.membership.SignedDocument;
 import weave.gossip.mesh.MembershipModel.Event;
 import weave.gossip.mesh.MembershipModel.Kind;
 
@@ -39,7 +40,12 @@ final class AdministratorSteps {
     private final HistoryNetwork network;
     private final Random random;
 
-    record Token(JoinToken value, HistoryHost issuer, Event event, Instant expires, Administration.TokenTerms terms) {}
+    record Token(
+            JoinToken value,
+            HistoryHost issuer,
+            Event event,
+            Instant expires,
+            Administration.TokenTerms terms) {}
 
     private interface Command {
         void run(Administration administration) throws MembershipException;
@@ -52,7 +58,8 @@ final class AdministratorSteps {
 
     void found(HistoryHost host) {
         network.note("found", host);
-        HostIdentity identity = HostIdentity.found(host.name(), host.toString(), host.now(), random);
+        HostIdentity identity =
+                HostIdentity.found(host.name(), host.toString(), host.now(), random);
         network.ledger.founded(identity);
         host.install(identity);
         network.duplicates.entered(host);
@@ -61,8 +68,16 @@ final class AdministratorSteps {
     /** Issues a token with random terms. */
     Token invite(HistoryHost issuer) {
         boolean isForAdministrator = network.oneIn(3);
-        Grant grant = new Grant(network.oneIn(3) ? List.of("group" + random.nextInt(2)) : List.of(), Optional.of(ABSENCE).filter(_ -> !isForAdministrator && network.oneIn(3)));
-        return invite(issuer, Duration.ofSeconds(network.oneIn(4) ? 3 : 3600), network.oneIn(3), isForAdministrator, grant);
+        Grant grant =
+                new Grant(
+                        network.oneIn(3) ? List.of("group" + random.nextInt(2)) : List.of(),
+                        Optional.of(ABSENCE).filter(_ -> !isForAdministrator && network.oneIn(3)));
+        return invite(
+                issuer,
+                Duration.ofSeconds(network.oneIn(4) ? 3 : 3600),
+                network.oneIn(3),
+                isForAdministrator,
+                grant);
     }
 
     /** Issues a token for any number of ordinary members. */
@@ -71,25 +86,32 @@ final class AdministratorSteps {
     }
 
     Token inviteEphemeral(HistoryHost issuer) {
-        return invite(issuer, Duration.ofHours(1), random.nextBoolean(), false, new Grant(List.of(), Optional.of(ABSENCE)));
+        return invite(
+                issuer,
+                Duration.ofHours(1),
+                random.nextBoolean(),
+                false,
+                new Grant(List.of(), Optional.of(ABSENCE)));
     }
 
     void withdraw(HistoryHost author) {
-        network.any(author.membership().roster().tokens()).ifPresent(token -> {
-            Event event = eventBy(author, Kind.WITHDRAW);
-            event.invitation = network.ledger.invitationOf(token.id());
-            command(author, event, it -> it.withdraw(token));
-        });
+        network.any(author.membership().roster().tokens())
+                .ifPresent(token -> {
+                    Event event = eventBy(author, Kind.WITHDRAW);
+                    event.invitation = network.ledger.invitationOf(token.id());
+                    command(author, event, it -> it.withdraw(token));
+                });
     }
 
     void promote(HistoryHost author) {
-        network.any(members(author, it -> it.status() == Member.Status.MEMBER && !it.isEphemeral())).ifPresent(member -> {
-            Event event = eventBy(author, Kind.APPOINT);
-            event.subject = member.key();
-            event.name = member.name();
-            event.grant = new Grant(member.groups(), Optional.empty());
-            command(author, event, it -> it.promote(member));
-        });
+        network.any(members(author, it -> it.status() == Member.Status.MEMBER && !it.isEphemeral()))
+                .ifPresent(member -> {
+                    Event event = eventBy(author, Kind.APPOINT);
+                    event.subject = member.key();
+                    event.name = member.name();
+                    event.grant = new Grant(member.groups(), Optional.empty());
+                    command(author, event, it -> it.promote(member));
+                });
     }
 
     void publishPolicy(HistoryHost author) {
@@ -99,7 +121,10 @@ final class AdministratorSteps {
         run(author, it -> it.publishPolicy(body, enforced));
         SignedDocument policy = author.membership().policy().orElseThrow();
         assertArrayEquals(body, policy.body(), "the policy has not changed");
-        assertEquals(policy.version(), network.documents.enforcedVersion(author), "the enforced version");
+        assertEquals(
+                policy.version(),
+                network.documents.enforcedVersion(author),
+                "the enforced version");
     }
 
     /** Demotes or revokes some member. */
@@ -130,7 +155,8 @@ final class AdministratorSteps {
         if (circle.size() < 2) {
             return;
         }
-        network.partition(it -> circle.contains(it) ? circle.indexOf(it) : random.nextInt(circle.size()));
+        network.partition(
+                it -> circle.contains(it) ? circle.indexOf(it) : random.nextInt(circle.size()));
         for (int i = 0; i < circle.size(); i++) {
             HistoryHost author = circle.get(i);
             MemberKey next = circle.get((i + 1) % circle.size()).key();
@@ -145,8 +171,12 @@ final class AdministratorSteps {
         boolean isAdministrator = network.administrators().contains(host);
         List<Command> commands = new ArrayList<>();
         Grant ephemeral = new Grant(List.of(), Optional.of(ABSENCE));
-        commands.add(it -> it.invite(terms(host, Duration.ofHours(1), true, isAdministrator, ephemeral), random));
-        commands.add(it -> it.publishPolicy(new byte[isAdministrator ? SignedDocument.BODY_MAX + 1 : 1], 0));
+        commands.add(it ->
+                it.invite(
+                        terms(host, Duration.ofHours(1), true, isAdministrator, ephemeral),
+                        random));
+        commands.add(it ->
+                it.publishPolicy(new byte[isAdministrator ? SignedDocument.BODY_MAX + 1 : 1], 0));
         for (Member member : host.membership().roster().members()) {
             boolean isForbidden = !isAdministrator || member.key().equals(host.key());
             Member.Status status = view.statuses.get(member.key());
@@ -161,36 +191,64 @@ final class AdministratorSteps {
             }
         }
         Administration administration = host.membership().administration();
-        RefusalChecker.checkAround(network, () -> commands.forEach(it -> assertThrows(MembershipException.class, () -> it.run(administration))));
+        RefusalChecker.checkAround(
+                network,
+                () ->
+                        commands.forEach(it ->
+                                assertThrows(
+                                        MembershipException.class, () -> it.run(administration))));
     }
 
-    private Token invite(HistoryHost issuer, Duration lifetime, boolean isReusable, boolean isForAdministrator, Grant grant) {
-        Administration.TokenTerms terms = terms(issuer, lifetime, isReusable, isForAdministrator, grant);
+    private Token invite(
+            HistoryHost issuer,
+            Duration lifetime,
+            boolean isReusable,
+            boolean isForAdministrator,
+            Grant grant) {
+        Administration.TokenTerms terms =
+                terms(issuer, lifetime, isReusable, isForAdministrator, grant);
         Event event = eventBy(issuer, Kind.INVITE);
         event.grant = grant;
         Instant end = issuer.now().plus(lifetime);
         Instant expires = Instant.ofEpochSecond(end.getEpochSecond() + Math.min(1, end.getNano()));
-        command(issuer, event, it -> tokens.add(new Token(it.invite(terms, random), issuer, event, expires, terms)));
+        command(
+                issuer,
+                event,
+                it ->
+                        tokens.add(
+                                new Token(
+                                        it.invite(terms, random), issuer, event, expires, terms)));
         return tokens.getLast();
     }
 
-    private static Administration.TokenTerms terms(HistoryHost issuer, Duration lifetime, boolean isReusable, boolean isForAdministrator, Grant grant) {
+    private static Administration.TokenTerms terms(
+            HistoryHost issuer,
+            Duration lifetime,
+            boolean isReusable,
+            boolean isForAdministrator,
+            Grant grant) {
         List<String> addresses = List.of(issuer.address().getHostAddress());
-        return new Administration.TokenTerms(lifetime, isReusable, isForAdministrator, addresses, grant);
+        return new Administration.TokenTerms(
+                lifetime, isReusable, isForAdministrator, addresses, grant);
     }
 
     private void cut(HistoryHost author, Member member) {
         MembershipModel view = network.ledger.viewOf(author);
         List<Event> appointments = view.appointmentsOf(member.key());
-        Optional<Event> last = network.any(view.events.stream().filter(it -> it.isBy(member.key())).toList());
+        Optional<Event> last =
+                network.any(view.events.stream().filter(it -> it.isBy(member.key())).toList());
         if (!appointments.isEmpty() && random.nextBoolean()) {
             Event event = cutBy(author, Kind.DEMOTE, member);
             event.ended = appointments;
             keepingDocuments(author, member, () -> command(author, event, it -> it.demote(member)));
         } else if (last.isPresent() && random.nextBoolean()) {
             Event event = cutBy(author, Kind.REVOKE, member);
-            List<Event> later = view.events.subList(view.events.indexOf(last.get()) + 1, view.events.size());
-            event.kept = event.kept.stream().filter(it -> !later.contains(it)).collect(Collectors.toSet());
+            List<Event> later =
+                    view.events.subList(view.events.indexOf(last.get()) + 1, view.events.size());
+            event.kept =
+                    event.kept.stream()
+                            .filter(it -> !later.contains(it))
+                            .collect(Collectors.toSet());
             Command command = it -> it.revokeAfter(member, last.get().record);
             if (!event.voids(event)) {
                 network.note("retroactive");
@@ -205,9 +263,18 @@ final class AdministratorSteps {
     private void keepingDocuments(HistoryHost author, Member member, Runnable cut) {
         Membership own = author.membership();
         Set<Event> appointments = runningAppointments(author);
-        Supplier<List<?>> documents = () -> List.of(
-                own.policy().map(it -> ByteBuffer.wrap(it.body())),
-                members(author, it -> it.isEphemeral() && !it.key().equals(member.key())).stream().map(Member::key).collect(Collectors.toSet()));
+        Supplier<List<?>> documents =
+                () ->
+                        List.of(
+                                own.policy().map(it -> ByteBuffer.wrap(it.body())),
+                                members(
+                                                author,
+                                                it ->
+                                                        it.isEphemeral()
+                                                                && !it.key().equals(member.key()))
+                                        .stream()
+                                        .map(Member::key)
+                                        .collect(Collectors.toSet()));
         List<?> before = documents.get();
         cut.run();
         // A cut can also void a cut by its subject, or restore one.
@@ -219,14 +286,20 @@ final class AdministratorSteps {
 
     private Set<Event> runningAppointments(HistoryHost host) {
         MembershipModel view = network.ledger.viewOf(host);
-        return view.events.stream().filter(it -> it.kind == Kind.APPOINT && view.isRunning(it)).collect(Collectors.toCollection(HashSet::new));
+        return view.events.stream()
+                .filter(it -> it.kind == Kind.APPOINT && view.isRunning(it))
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     private void command(HistoryHost author, Event event, Command command) {
-        network.note(event.kind.name(), author, event.subject == null ? event.grant : event.subject.abbreviated());
+        network.note(
+                event.kind.name(),
+                author,
+                event.subject == null ? event.grant : event.subject.abbreviated());
         network.ledger.expect(event);
         run(author, command);
-        assertTrue(network.ledger.viewOf(author).events.contains(event), "the command has no effect");
+        assertTrue(
+                network.ledger.viewOf(author).events.contains(event), "the command has no effect");
     }
 
     /** A command reports success when {@link Membership#saved} does. */
@@ -238,8 +311,12 @@ final class AdministratorSteps {
         }
         boolean isStored = author.membership().saved().state() == Future.State.SUCCESS;
         assertEquals(!author.isDiskFull(), isStored, "whether the command reports success");
-        assertTrue(!isStored || author.stored.log().containsAll(author.known.log()), "the log is not stored");
-        assertTrue(!isStored || author.stored.documents().containsAll(author.known.documents()), "the documents are not stored");
+        assertTrue(
+                !isStored || author.stored.log().containsAll(author.known.log()),
+                "the log is not stored");
+        assertTrue(
+                !isStored || author.stored.documents().containsAll(author.known.documents()),
+                "the documents are not stored");
     }
 
     private Event cutBy(HistoryHost author, Kind kind, Member member) {
@@ -250,13 +327,15 @@ final class AdministratorSteps {
     }
 
     private Event eventBy(HistoryHost author, Kind kind) {
-        return new Event(kind, network.ledger.viewOf(author).appointmentsOf(author.key()).getFirst());
+        return new Event(
+                kind, network.ledger.viewOf(author).appointmentsOf(author.key()).getFirst());
     }
 
     /** The others that a command can name. */
     private static List<Member> members(HistoryHost host, Predicate<Member> condition) {
         return host.membership().roster().members().stream()
                 .filter(it -> it.status() != Member.Status.REVOKED && !it.key().equals(host.key()))
-                .filter(condition).toList();
+                .filter(condition)
+                .toList();
     }
 }

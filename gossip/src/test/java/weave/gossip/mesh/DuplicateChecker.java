@@ -1,14 +1,16 @@
 package weave.gossip.mesh;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.ArrayList;
-import weave.gossip.ipam.Cidr;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import weave.core.peer.PeerName;
 import java.util.Set;
 import java.util.TreeMap;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import weave.core.peer.PeerName;
+import weave.gossip.ipam.Cidr;
+
 /**
  * Checks that no address is allocated twice. It knows only the hosts' interfaces. It tolerates a
  * duplicate only after one of the guarantee's limits was reached, and only between hosts that were
@@ -33,17 +35,25 @@ final class DuplicateChecker {
 
     /** Sees every address that is about to be put on an interface. */
     void check(HistoryHost host, Cidr cidr) {
-        network.count(isPastLimit || !host.isInNetwork ? "configured without a promise" : "configured");
-        network.guard(() -> holders().getOrDefault(cidr.number(), List.of()).stream().filter(_ -> host.isInNetwork).forEach(holder -> duplicate(host, cidr, holder)));
+        network.count(
+                isPastLimit || !host.isInNetwork ? "configured without a promise" : "configured");
+        network.guard(() ->
+                holders().getOrDefault(cidr.number(), List.of()).stream()
+                        .filter(_ -> host.isInNetwork)
+                        .forEach(holder -> duplicate(host, cidr, holder)));
     }
 
     /** The host's addresses count from now on. */
     void entered(HistoryHost host) {
         if (!host.isInNetwork) {
-            limitIf(network.inside().stream().anyMatch(it -> it.name().equals(host.name())), "two hosts with one name");
+            limitIf(
+                    network.inside().stream().anyMatch(it -> it.name().equals(host.name())),
+                    "two hosts with one name");
             wholeSinceNanos = -1;
             for (Cidr cidr : host.machine.interfaces.values()) {
-                holders().getOrDefault(cidr.number(), List.of()).forEach(holder -> duplicate(host, cidr, holder));
+                holders()
+                        .getOrDefault(cidr.number(), List.of())
+                        .forEach(holder -> duplicate(host, cidr, holder));
             }
             host.isInNetwork = true;
         }
@@ -76,14 +86,18 @@ final class DuplicateChecker {
     void startedStale() {
         limitIf(!areAllAdmitted() || !isUndisturbed(), "a stale state file in a partition");
         network.pass(CONTACT_SECONDS);
-        limitIf(network.hosts.stream().anyMatch(it -> it.identity != null) && !isWhole(), "a stale state file without contact");
+        limitIf(
+                network.hosts.stream().anyMatch(it -> it.identity != null) && !isWhole(),
+                "a stale state file without contact");
     }
 
     /** Called before a host takes over the ranges of a name. */
     void removing(HistoryHost host, PeerName name) {
         for (HistoryHost other : network.inside()) {
             if (other.name().equals(name)) {
-                limitIf(other.isUp() || !other.machine.interfaces.isEmpty(), "the removal of a host that runs");
+                limitIf(
+                        other.isUp() || !other.machine.interfaces.isEmpty(),
+                        "the removal of a host that runs");
             } else {
                 limitIf(!host.sees(other) || host.side != other.side, "a removal in a partition");
             }
@@ -134,8 +148,13 @@ final class DuplicateChecker {
     }
 
     private void duplicate(HistoryHost host, Cidr cidr, HistoryHost holder) {
-        boolean isInContact = wholeSinceNanos >= 0 && network.loop.nanoTime() - wholeSinceNanos > CONTACT_SECONDS * 1e9 && isWhole();
-        assertTrue(isPastLimit && !isInContact && holder != host, () -> "%s got %s, which %s has".formatted(host, cidr, holder));
+        boolean isInContact =
+                wholeSinceNanos >= 0
+                        && network.loop.nanoTime() - wholeSinceNanos > CONTACT_SECONDS * 1e9
+                        && isWhole();
+        assertTrue(
+                isPastLimit && !isInContact && holder != host,
+                () -> "%s got %s, which %s has".formatted(host, cidr, holder));
         network.count("unavoidable duplicate");
     }
 
@@ -145,11 +164,21 @@ final class DuplicateChecker {
     }
 
     private boolean areAllAdmitted() {
-        return network.certified().stream().allMatch(host -> network.inside().stream().noneMatch(it -> network.ledger.viewOf(host).revokedNames.contains(it.name())));
+        return network.certified().stream()
+                .allMatch(host ->
+                        network.inside().stream()
+                                .noneMatch(it ->
+                                        network.ledger
+                                                .viewOf(host)
+                                                .revokedNames
+                                                .contains(it.name())));
     }
 
     private boolean isUnawareFounder(HistoryHost host) {
-        return host.identity != null && host.identity.credential().path().isEmpty() && network.ledger.viewOf(host).holders.size() <= 1 && network.inside().size() > 1;
+        return host.identity != null
+                && host.identity.credential().path().isEmpty()
+                && network.ledger.viewOf(host).holders.size() <= 1
+                && network.inside().size() > 1;
     }
 
     private void limitIf(boolean isReached, String limit) {

@@ -1,30 +1,32 @@
 package weave.gossip.mesh;
 
-import weave.gossip.ipam.Allocator;
-import java.util.Base64;
-import weave.gossip.ipam.Cidr;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import weave.gossip.membership.HostIdentity;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.IOException;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.time.Instant;
-import weave.gossip.ipam.Ipam;
-import weave.gossip.ipam.IpamInit;
-import weave.gossip.crypto.Keyring;
+import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
-import weave.gossip.membership.LogRecord;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import weave.core.peer.PeerName;
+import weave.gossip.crypto.Keyring;
+import weave.gossip.ipam.Allocator;
+import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.Ipam;
+import weave.gossip.ipam.IpamInit;
+import weave.gossip.membership.HostIdentity;
+import weave.gossip.membership.LogRecord;
 import weave.gossip.membership.MemberKey;
 import weave.gossip.membership.Membership;
 import weave.gossip.membership.MembershipException;
-import java.util.Optional;
-import weave.core.peer.PeerName;
-import java.util.Set;
 import weave.gossip.membership.SignedDocument;
-import java.util.function.UnaryOperator;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+
 /**
  * A host of a {@link NetworkHistory}: its containers, its files, and a daemon with the mesh,
  * membership and IPAM.
@@ -35,9 +37,9 @@ final class HistoryHost {
     static final Keyring PASSWORD = Keyring.of(new byte[] {1});
 
     /** The fact in which an issuer describes its ring. */
-static final String RING = "ring";
+    static final String RING = "ring";
 
-final int number;
+    final int number;
     final IpamHost daemon;
     final SimulatedHost machine;
     final Set<HistoryHost> directPeers = new LinkedHashSet<>();
@@ -79,7 +81,9 @@ final int number;
         this.network = network;
         this.number = number;
         IpamInit init = IpamInit.parse("consensus");
-        daemon = new IpamHost(number, network.loop, network.wires, network.random, RANGE, init, true);
+        daemon =
+                new IpamHost(
+                        number, network.loop, network.wires, network.random, RANGE, init, true);
         daemon.nameNumber = nameNumber;
         daemon.routers = this::startRouter;
         machine = new SimulatedHost(daemon, cidr -> network.duplicates.check(this, cidr));
@@ -89,9 +93,11 @@ final int number;
         machine.start(directPeers.stream().map(it -> it.machine).toList());
         expiry = Ipam.expireHosts(router(), network.loop, Optional.of(daemon.ipam()));
         Ipam ipam = daemon.ipam();
-router().membership().describeNetworkBy(() -> Map.of(RING, Base64.getUrlEncoder().encodeToString(ipam.describeRing())));
-router().membership().screenJoinsBy(ipam::acceptsOffer, ipam::joinAdmitted);
-router().rememberMembers(rememberedMembers, this::remember);
+        router().membership()
+                .describeNetworkBy(() ->
+                        Map.of(RING, Base64.getUrlEncoder().encodeToString(ipam.describeRing())));
+        router().membership().screenJoinsBy(ipam::acceptsOffer, ipam::joinAdmitted);
+        router().rememberMembers(rememberedMembers, this::remember);
     }
 
     void kill() {
@@ -135,11 +141,11 @@ router().rememberMembers(rememberedMembers, this::remember);
     void dial(HistoryHost other) {
         if (!other.name().equals(name())) {
             directPeers.add(other);
- isUnspoilt = false;
- other.isUnspoilt = false;
+            isUnspoilt = false;
+            other.isUnspoilt = false;
             if (isUp()) {
                 List<String> target = List.of(other.address().getHostAddress());
- assertEquals(List.of(), router().connect(target, false).join());
+                assertEquals(List.of(), router().connect(target, false).join());
             }
         }
     }
@@ -196,7 +202,9 @@ router().rememberMembers(rememberedMembers, this::remember);
     }
 
     Instant now() {
-        return Instant.ofEpochSecond(1_800_000_000).plusNanos(network.loop.nanoTime()).plus(clockError);
+        return Instant.ofEpochSecond(1_800_000_000)
+                .plusNanos(network.loop.nanoTime())
+                .plus(clockError);
     }
 
     MeshRouter router() {
@@ -218,7 +226,14 @@ router().rememberMembers(rememberedMembers, this::remember);
 
     /** IPAM starts after this, and so knows of the membership. */
     private TestPeer startRouter(long seed) {
-        TestPeer peer = TestPeer.start(network.loop, network.transportOf(this), number, daemon.nameNumber, seed, it -> it.discovery(network.discovers));
+        TestPeer peer =
+                TestPeer.start(
+                        network.loop,
+                        network.transportOf(this),
+                        number,
+                        daemon.nameNumber,
+                        seed,
+                        it -> it.discovery(network.discovers));
         peer.router.useKeyring(keyring);
         known = stored;
         if (identity != null) {
@@ -229,7 +244,9 @@ router().rememberMembers(rememberedMembers, this::remember);
 
     private void use(MeshRouter router) {
         try {
-            Membership next = new Membership(identity, known.log(), this::saveLog, this::now).withDocuments(known.documents(), this::saveDocuments);
+            Membership next =
+                    new Membership(identity, known.log(), this::saveLog, this::now)
+                            .withDocuments(known.documents(), this::saveDocuments);
             // Documents whose authors the log lacks are dropped.
             known = new Records(known.log(), next.documents().all());
             router.membership().use(next);

@@ -1,24 +1,25 @@
 package weave.gossip.mesh;
 
-import java.util.Base64;
-import java.util.concurrent.CompletableFuture;
-import java.util.HashSet;
-import weave.gossip.membership.HostIdentity;
-import java.net.InetSocketAddress;
-import weave.gossip.join.JoinHandshake;
-import weave.gossip.join.JoinOutcome;
-import java.util.List;
-import weave.gossip.membership.MemberKey;
-import java.util.Optional;
-import weave.gossip.membership.Refusal;
-import java.security.SecureRandom;
-import java.util.Set;
-import weave.gossip.membership.SigningKey;
-import weave.gossip.membership.TestDocuments;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import weave.gossip.join.JoinHandshake;
+import weave.gossip.join.JoinOutcome;
+import weave.gossip.membership.HostIdentity;
+import weave.gossip.membership.MemberKey;
+import weave.gossip.membership.Refusal;
+import weave.gossip.membership.SigningKey;
+import weave.gossip.membership.TestDocuments;
 import weave.gossip.mesh.AdministratorSteps.Token;
 import weave.gossip.mesh.MembershipModel.Event;
 import weave.gossip.mesh.MembershipModel.Kind;
@@ -73,28 +74,44 @@ final class HistoryJoin {
         if (!isPreview) {
             network.ledger.expect(certificate);
         }
-        handshake = new JoinHandshake(token.value(), key, host.name(), host.toString(), isPreview, new SecureRandom()).after(host.departure).offering(offer);
-        InetSocketAddress address = new InetSocketAddress(issuer.address(), MeshConfig.PORT_DEFAULT);
+        handshake =
+                new JoinHandshake(
+                                token.value(),
+                                key,
+                                host.name(),
+                                host.toString(),
+                                isPreview,
+                                new SecureRandom())
+                        .after(host.departure)
+                        .offering(offer);
+        InetSocketAddress address =
+                new InetSocketAddress(issuer.address(), MeshConfig.PORT_DEFAULT);
         network.transportOf(host).connect(host.address(), address, new JoinCaller(handshake));
     }
 
     static void awaitAnswers(HistoryNetwork network, List<HistoryJoin> joins) {
-        assertTrue(network.passUntil(ANSWER_SECONDS, () -> joins.stream().filter(HistoryJoin::isWaiting).count() == 0), "no answer");
+        assertTrue(
+                network.passUntil(
+                        ANSWER_SECONDS,
+                        () -> joins.stream().filter(HistoryJoin::isWaiting).count() == 0),
+                "no answer");
     }
 
     /** Follows the preview. */
     void prepare() {
-        accepted().ifPresent(terms -> {
-            network.passUntil(ANSWER_SECONDS, () -> !host.allocator().isChecking());
-            if (host.daemon.ipam().prepareJoin(ringIn(terms)).isPresent()) {
-                fail("address conflict");
-            } else {
-                offer = Base64.getUrlEncoder().encodeToString(host.daemon.ipam().offerRing(terms.issuer()));
-            }
-        });
+        accepted()
+                .ifPresent(terms -> {
+                    network.passUntil(ANSWER_SECONDS, () -> !host.allocator().isChecking());
+                    if (host.daemon.ipam().prepareJoin(ringIn(terms)).isPresent()) {
+                        fail("address conflict");
+                    } else {
+                        offer =
+                                Base64.getUrlEncoder()
+                                        .encodeToString(
+                                                host.daemon.ipam().offerRing(terms.issuer()));
+                    }
+                });
     }
-
-    
 
     /** Ends the join after {@link #prepare}. */
     void cancel(String reason) {
@@ -111,8 +128,12 @@ final class HistoryJoin {
             host.daemon.ipam().cancelJoin();
             return;
         }
-        
-        network.note(certificate.grant.isEphemeral() ? "joined as ephemeral" : "joined", host, issuer, key.publicKey().abbreviated());
+
+        network.note(
+                certificate.grant.isEphemeral() ? "joined as ephemeral" : "joined",
+                host,
+                issuer,
+                key.publicKey().abbreviated());
         assertTrue(isStoredOnIssuer(), "the issuer has not stored the certificate");
         HostIdentity identity = accepted.get().identity().orElseThrow();
         assertEquals(token.terms().grant(), identity.certificate().grant());
@@ -128,17 +149,29 @@ final class HistoryJoin {
         }
     }
 
-    /** Waits as the command does. If that reports success, the host must be on the issuer's ring. */
+    /**
+     * Waits as the command does. If that reports success, the host must be on the issuer's ring.
+     */
     void checkEffect() {
-        if (!network.passUntil(CONNECTION_SECONDS, () -> host.router().isNeighbour(issuer.name()) && network.ledger.viewOf(host).isLive(host.key()))) {
+        if (!network.passUntil(
+                CONNECTION_SECONDS,
+                () ->
+                        host.router().isNeighbour(issuer.name())
+                                && network.ledger.viewOf(host).isLive(host.key()))) {
             return;
         }
-        boolean hasWarned = !network.passUntil(RING_SECONDS, () -> !host.daemon.ipam().isJoinPending());
+        boolean hasWarned =
+                !network.passUntil(RING_SECONDS, () -> !host.daemon.ipam().isJoinPending());
         network.pass(1);
         if (!hasWarned && !network.duplicates.isPastLimit() && host.sees(issuer)) {
             network.count("join checked");
-            assertTrue(host.hasRing() || !issuer.hasRing(), () -> host + " has joined without the ring");
-            assertEquals(List.of(), host.allocator().status().conflicts(), () -> host + " has joined with another ring");
+            assertTrue(
+                    host.hasRing() || !issuer.hasRing(),
+                    () -> host + " has joined without the ring");
+            assertEquals(
+                    List.of(),
+                    host.allocator().status().conflicts(),
+                    () -> host + " has joined with another ring");
         }
     }
 
@@ -162,7 +195,9 @@ final class HistoryJoin {
             case JoinOutcome.Refused(Refusal reason) -> {
                 fail(reason.code());
                 boolean isOfRing = reason == Refusal.OTHER_RING && host.hasRing();
-assertTrue(allowed.contains(Optional.of(reason).filter(_ -> !isOfRing)), () -> reason + " instead of " + allowed);
+                assertTrue(
+                        allowed.contains(Optional.of(reason).filter(_ -> !isOfRing)),
+                        () -> reason + " instead of " + allowed);
             }
             case JoinOutcome.Failed(String reason) -> {
                 fail("issuer unreachable");
@@ -184,7 +219,8 @@ assertTrue(allowed.contains(Optional.of(reason).filter(_ -> !isOfRing)), () -> r
             refusal = Refusal.TOKEN_USED;
         } else if (!issuer.now().isBefore(token.expires())) {
             refusal = Refusal.TOKEN_EXPIRED;
-        } else if (holder != null && host.departure.filter(it -> it.author().equals(holder)).isEmpty()) {
+        } else if (holder != null
+                && host.departure.filter(it -> it.author().equals(holder)).isEmpty()) {
             refusal = Refusal.NAME_TAKEN;
         } else if (issuer.isDiskFull() && !isPreview) {
             refusal = Refusal.NOT_STORED;
@@ -194,14 +230,17 @@ assertTrue(allowed.contains(Optional.of(reason).filter(_ -> !isOfRing)), () -> r
 
     private boolean isStoredOnIssuer() {
         return issuer.stored.log().contains(certificate.record)
-                || issuer.stored.documents().stream().filter(TestDocuments::isList).anyMatch(it -> TestDocuments.entriesOf(it).containsKey(certificate.record));
+                || issuer.stored.documents().stream()
+                        .filter(TestDocuments::isList)
+                        .anyMatch(
+                                it -> TestDocuments.entriesOf(it).containsKey(certificate.record));
     }
 
     private static byte[] ringIn(JoinOutcome.Accepted answer) {
-return Base64.getUrlDecoder().decode(answer.facts().get(HistoryHost.RING));
-}
+        return Base64.getUrlDecoder().decode(answer.facts().get(HistoryHost.RING));
+    }
 
-private void fail(String reason) {
+    private void fail(String reason) {
         failure = reason;
         network.note("join failed: " + reason, host, issuer);
     }

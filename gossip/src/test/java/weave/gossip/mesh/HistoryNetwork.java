@@ -1,26 +1,28 @@
 package weave.gossip.mesh;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
-import java.util.function.Consumer;
-import java.util.Deque;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.IOException;
-import weave.gossip.testkit.InMemoryNetwork;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.Random;
-import java.util.stream.Stream;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import weave.gossip.testkit.InMemoryNetwork;
 import weave.gossip.testkit.VirtualLoop;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+
 /**
  * The hosts of a {@link NetworkHistory}, the underlay between them, and the checkers that watch
  * them while time passes.
@@ -68,7 +70,9 @@ final class HistoryNetwork {
 
     /** The running hosts that take themselves for administrators. */
     List<HistoryHost> administrators() {
-        return certified().stream().filter(it -> !ledger.viewOf(it).appointmentsOf(it.key()).isEmpty()).toList();
+        return certified().stream()
+                .filter(it -> !ledger.viewOf(it).appointmentsOf(it.key()).isEmpty())
+                .toList();
     }
 
     void start(HistoryHost host) {
@@ -125,7 +129,8 @@ final class HistoryNetwork {
         Transport direct = wires.transport(host.address());
         return new Transport() {
             @Override
-            public Listener listen(InetSocketAddress address, Consumer<Wire> accepted) throws IOException {
+            public Listener listen(InetSocketAddress address, Consumer<Wire> accepted)
+                    throws IOException {
                 return direct.listen(address, accepted);
             }
 
@@ -146,13 +151,16 @@ final class HistoryNetwork {
 
     /** Checks what must hold after every task of the loop. Returns whether the wait has ended. */
     boolean passUntil(double seconds, BooleanSupplier condition) {
-        boolean hasEnded = loop.runUntil(seconds, () -> {
-            if (violation != null) {
-                throw new AssertionError(violation.getMessage(), violation);
-            }
-            members.checkConnections();
-            return condition.getAsBoolean();
-        });
+        boolean hasEnded =
+                loop.runUntil(
+                        seconds,
+                        () -> {
+                            if (violation != null) {
+                                throw new AssertionError(violation.getMessage(), violation);
+                            }
+                            members.checkConnections();
+                            return condition.getAsBoolean();
+                        });
         duplicates.observe();
         return hasEnded;
     }
@@ -196,10 +204,20 @@ final class HistoryNetwork {
 
     /** The last steps, and the state of each host. */
     String describe() {
-        return Stream.concat(story.stream(), hosts(HistoryHost::isUp).stream().map(HistoryNetwork::describe)).collect(Collectors.joining("\n"));
+        return Stream.concat(
+                        story.stream(),
+                        hosts(HistoryHost::isUp).stream().map(HistoryNetwork::describe))
+                .collect(Collectors.joining("\n"));
     }
 
     private static String describe(HistoryHost host) {
-        return "%s, key %s, has %s\n  %s\n  %s\n  %s".formatted(host, host.identity, host.machine.interfaces, host.router().ownStatus().connections(), host.allocator().status(), host.allocator().problems());
+        return "%s, key %s, has %s\n  %s\n  %s\n  %s"
+                .formatted(
+                        host,
+                        host.identity,
+                        host.machine.interfaces,
+                        host.router().ownStatus().connections(),
+                        host.allocator().status(),
+                        host.allocator().problems());
     }
 }

@@ -1,17 +1,18 @@
 package weave.gossip.mesh;
 
-import weave.gossip.ipam.Cidr;
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
-import weave.gossip.membership.Member;
-import java.util.Optional;
-import weave.core.peer.PeerName;
-import weave.gossip.ipam.RepairReport;
-import java.util.stream.Stream;
-import java.util.TreeMap;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static weave.gossip.mesh.HistoryHost.RANGE;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import weave.core.peer.PeerName;
+import weave.gossip.ipam.Cidr;
+import weave.gossip.ipam.RepairReport;
+import weave.gossip.membership.Member;
 
 /** Does what the findings tell an operator to do; then every host must allocate again. */
 final class HistoryRecovery {
@@ -27,7 +28,11 @@ final class HistoryRecovery {
     private final MemberSteps members;
     private int nextIdent;
 
-    HistoryRecovery(HistoryNetwork network, AddressSteps addresses, AdministratorSteps commands, MemberSteps members) {
+    HistoryRecovery(
+            HistoryNetwork network,
+            AddressSteps addresses,
+            AdministratorSteps commands,
+            MemberSteps members) {
         this.network = network;
         this.addresses = addresses;
         this.commands = commands;
@@ -46,7 +51,9 @@ final class HistoryRecovery {
         if (!network.certified().isEmpty()) {
             gatherMembers();
         }
-        network.await(HEAL_SECONDS, () -> Optional.of("not connected").filter(_ -> !network.duplicates.isWhole()));
+        network.await(
+                HEAL_SECONDS,
+                () -> Optional.of("not connected").filter(_ -> !network.duplicates.isWhole()));
         network.pass(AddressSteps.REPORT_SECONDS);
         network.duplicates.holders().forEach(this::removeDuplicate);
         restoreRange();
@@ -64,28 +71,40 @@ final class HistoryRecovery {
         network.duplicates.recovered();
     }
 
-    /** Connects all hosts to one. One that it refuses joins again; if that fails, it is replaced. */
+    /**
+     * Connects all hosts to one. One that it refuses joins again; if that fails, it is replaced.
+     */
     private void gatherMembers() {
         for (HistoryHost host : network.inside()) {
-            if (network.inside().stream().anyMatch(it -> it.name().equals(host.name()) && it.number < host.number)) {
+            if (network.inside().stream()
+                    .anyMatch(it -> it.name().equals(host.name()) && it.number < host.number)) {
                 members.terminate(host);
             } else if (host.hasYielded()) {
                 restart(host);
             }
         }
         for (int round = 0; ; round++) {
-            HistoryHost hub = Stream.of(network.administrators(), network.certified(), network.inside()).flatMap(List::stream).findFirst().orElseThrow();
+            HistoryHost hub =
+                    Stream.of(network.administrators(), network.certified(), network.inside())
+                            .flatMap(List::stream)
+                            .findFirst()
+                            .orElseThrow();
             hub.isBehindNat = false;
             network.inside().forEach(it -> it.dial(hub));
             network.members.settle();
-            List<HistoryHost> refused = network.hosts(it -> it.isInNetwork && it != hub && !it.router().isNeighbour(hub.name()));
+            List<HistoryHost> refused =
+                    network.hosts(it ->
+                            it.isInNetwork && it != hub && !it.router().isNeighbour(hub.name()));
             if (refused.isEmpty() && network.duplicates.isWhole()) {
                 revokeAbsentMembers(hub);
                 return;
             }
             for (HistoryHost host : refused) {
                 if (round < 2 && network.administrators().contains(hub)) {
-                    hub.membership().roster().holderOf(host.name()).ifPresent(it -> commands.revoke(hub, it));
+                    hub.membership()
+                            .roster()
+                            .holderOf(host.name())
+                            .ifPresent(it -> commands.revoke(hub, it));
                     members.join(host, commands.inviteAll(hub));
                 } else if (round >= 2) {
                     members.terminate(host);
@@ -97,26 +116,35 @@ final class HistoryRecovery {
 
     private void revokeAbsentMembers(HistoryHost hub) {
         if (network.administrators().contains(hub)) {
-            absentMembers(hub).stream().filter(it -> !it.isEphemeral()).forEach(it -> commands.revoke(hub, it));
+            absentMembers(hub).stream()
+                    .filter(it -> !it.isEphemeral())
+                    .forEach(it -> commands.revoke(hub, it));
         }
     }
 
     private List<Member> absentMembers(HistoryHost host) {
-        return host.membership().roster().members().stream().filter(it -> it.isLive() && !isInside(it.name())).toList();
+        return host.membership().roster().members().stream()
+                .filter(it -> it.isLive() && !isInside(it.name()))
+                .toList();
     }
 
     private void removeAbsentOwners() {
         for (HistoryHost gone : network.hosts(it -> !isInside(it.name()))) {
-            network.inside().stream().filter(it -> it.allocator().isOwner(gone.name())).findFirst().ifPresent(host -> {
-                addresses.removePeer(host, gone.name());
-                network.pass(DuplicateChecker.CONTACT_SECONDS);
-            });
+            network.inside().stream()
+                    .filter(it -> it.allocator().isOwner(gone.name()))
+                    .findFirst()
+                    .ifPresent(host -> {
+                        addresses.removePeer(host, gone.name());
+                        network.pass(DuplicateChecker.CONTACT_SECONDS);
+                    });
         }
     }
 
     /** Members without a ring wait for all others, and only an administrator can end that. */
     private boolean isRingLostForGood() {
-        return network.inside().stream().noneMatch(HistoryHost::hasRing) && network.administrators().isEmpty() && network.certified().stream().anyMatch(it -> !absentMembers(it).isEmpty());
+        return network.inside().stream().noneMatch(HistoryHost::hasRing)
+                && network.administrators().isEmpty()
+                && network.certified().stream().anyMatch(it -> !absentMembers(it).isEmpty());
     }
 
     private boolean isInside(PeerName name) {
@@ -129,14 +157,18 @@ final class HistoryRecovery {
         }
         String text = new Cidr(address, Integer.SIZE).addressText();
         for (HistoryHost holder : holders) {
-            assertTrue(holder.machine.problems("DuplicateAddress").stream().anyMatch(it -> it.subject().equals(text)), () -> text + " is not reported on " + holder);
+            assertTrue(
+                    holder.machine.problems("DuplicateAddress").stream()
+                            .anyMatch(it -> it.subject().equals(text)),
+                    () -> text + " is not reported on " + holder);
         }
         for (HistoryHost holder : holders.subList(1, holders.size())) {
-            new TreeMap<>(holder.machine.interfaces).forEach((ident, cidr) -> {
-                if (cidr.number() == address) {
-                    holder.machine.detach(ident);
-                }
-            });
+            new TreeMap<>(holder.machine.interfaces)
+                    .forEach((ident, cidr) -> {
+                        if (cidr.number() == address) {
+                            holder.machine.detach(ident);
+                        }
+                    });
         }
     }
 
@@ -162,7 +194,8 @@ final class HistoryRecovery {
     }
 
     private List<HistoryHost> conflicting() {
-        return network.hosts(it -> it.isInNetwork && !it.machine.problems("RingConflict").isEmpty());
+        return network.hosts(
+                it -> it.isInNetwork && !it.machine.problems("RingConflict").isEmpty());
     }
 
     private void repair() {
@@ -177,9 +210,15 @@ final class HistoryRecovery {
         List<HistoryHost> hosts = network.inside();
         hosts.forEach(it -> it.machine.cancelPending());
         String ident = "probe" + nextIdent++;
-        List<CompletableFuture<Cidr>> answers = hosts.stream().map(it -> it.machine.attach(ident)).toList();
-        boolean areDone = network.passUntil(ALLOCATION_SECONDS, () -> answers.stream().allMatch(CompletableFuture::isDone));
-        hosts.stream().filter(it -> it.machine.interfaces.containsKey(ident)).forEach(it -> it.machine.detach(ident));
+        List<CompletableFuture<Cidr>> answers =
+                hosts.stream().map(it -> it.machine.attach(ident)).toList();
+        boolean areDone =
+                network.passUntil(
+                        ALLOCATION_SECONDS,
+                        () -> answers.stream().allMatch(CompletableFuture::isDone));
+        hosts.stream()
+                .filter(it -> it.machine.interfaces.containsKey(ident))
+                .forEach(it -> it.machine.detach(ident));
         return areDone && answers.stream().noneMatch(CompletableFuture::isCompletedExceptionally);
     }
 }

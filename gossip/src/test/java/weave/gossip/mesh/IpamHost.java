@@ -1,6 +1,5 @@
 package weave.gossip.mesh;
 
-import weave.gossip.membership.Membership;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -26,6 +25,7 @@ import weave.gossip.ipam.IpamInit;
 import weave.gossip.ipam.IpamMesh;
 import weave.gossip.ipam.IpamStore;
 import weave.gossip.ipam.QuietIpamLog;
+import weave.gossip.membership.Membership;
 import weave.gossip.testkit.InMemoryNetwork;
 import weave.gossip.testkit.VirtualLoop;
 
@@ -78,7 +78,15 @@ final class IpamHost {
         this.random = random;
         this.universe = universe;
         this.init = init;
-        this.routers = seed -> TestPeer.start(loop, network, number, nameNumber, seed, b -> b.topologyDeltas(takesDeltas));
+        this.routers =
+                seed ->
+                        TestPeer.start(
+                                loop,
+                                network,
+                                number,
+                                nameNumber,
+                                seed,
+                                b -> b.topologyDeltas(takesDeltas));
     }
 
     boolean isUp() {

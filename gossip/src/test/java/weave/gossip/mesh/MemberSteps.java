@@ -1,23 +1,27 @@
 package weave.gossip.mesh;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.util.HashMap;
-import weave.gossip.crypto.Keyring;
-import java.util.List;
-import java.util.Map;
-import weave.gossip.membership.Member;
-import weave.gossip.membership.MemberKey;
-import java.util.Optional;
-import java.util.Random;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import weave.gossip.crypto.Keyring;
+import weave.gossip.membership.Member;
+import weave.gossip.membership.MemberKey;
 import weave.gossip.mesh.AdministratorSteps.Token;
 
-/** The steps of a {@link NetworkHistory} in which hosts join, leave, open the network or lose records. */
+/**
+ * The steps of a {@link NetworkHistory} in which hosts join, leave, open the network or lose
+ * records.
+ */
 final class MemberSteps {
     private static final double DEPARTURE_SECONDS = 5;
 
@@ -41,7 +45,8 @@ final class MemberSteps {
         backupsOf(host).add(host.stored);
         switch (random.nextInt(38)) {
             case 0, 1 -> asAdministrator(commands::invite);
-            case 2, 3, 4 -> network.any(commands.tokens).ifPresent(token -> joinOrFail(outsider(), token));
+            case 2, 3, 4 ->
+                    network.any(commands.tokens).ifPresent(token -> joinOrFail(outsider(), token));
             case 5, 6, 7 -> asAdministrator(issuer -> join(outsider(), commands.invite(issuer)));
             case 8 -> joinUnderOneName();
             case 9 -> asAdministrator(commands::withdraw);
@@ -62,11 +67,15 @@ final class MemberSteps {
             case 27, 28 -> network.any(network.certified()).ifPresent(this::changeKeyring);
             case 29 -> connectByPassword(outsider());
             case 30, 31 -> network.any(network.certified()).ifPresent(this::reset);
-            case 32 -> asAdministrator(issuer -> join(outsider(), commands.inviteEphemeral(issuer)));
+            case 32 ->
+                    asAdministrator(issuer -> join(outsider(), commands.inviteEphemeral(issuer)));
             case 33 -> terminateEphemeralHost();
             case 34 -> network.any(network.certified()).ifPresent(commands::refuseAll);
-            case 35 -> asAdministrator(issuer -> joinTogether(List.of(outsider(), outsider()), commands.invite(issuer)));
-            case 36 -> asAdministrator(issuer -> joinOrFail(outsider(), commands.inviteAll(issuer)));
+            case 35 ->
+                    asAdministrator(issuer ->
+                            joinTogether(List.of(outsider(), outsider()), commands.invite(issuer)));
+            case 36 ->
+                    asAdministrator(issuer -> joinOrFail(outsider(), commands.inviteAll(issuer)));
             default -> asAdministrator(this::commandOnFullDisk);
         }
     }
@@ -93,25 +102,33 @@ final class MemberSteps {
         reinstall(host);
     }
 
-    private List<HistoryJoin> joinTogether(List<HistoryHost> hosts, Token token, Consumer<HistoryJoin> mishap) {
-        List<HistoryJoin> joins = hosts.stream().distinct()
-                .filter(it -> it.isUp() && it != token.issuer() && !it.hasYielded())
-                .map(it -> new HistoryJoin(network, it, token)).toList();
+    private List<HistoryJoin> joinTogether(
+            List<HistoryHost> hosts, Token token, Consumer<HistoryJoin> mishap) {
+        List<HistoryJoin> joins =
+                hosts.stream()
+                        .distinct()
+                        .filter(it -> it.isUp() && it != token.issuer() && !it.hasYielded())
+                        .map(it -> new HistoryJoin(network, it, token))
+                        .toList();
         joins.forEach(it -> it.send(true));
         HistoryJoin.awaitAnswers(network, joins);
         joins.forEach(HistoryJoin::prepare);
         // The key is saved before the token is used.
-        going(joins).stream().filter(it -> it.host.isDiskFull()).forEach(it -> it.cancel("key not stored"));
+        going(joins).stream()
+                .filter(it -> it.host.isDiskFull())
+                .forEach(it -> it.cancel("key not stored"));
         going(joins).forEach(mishap);
         going(joins).forEach(it -> it.send(false));
-HistoryJoin.awaitAnswers(network, going(joins));
-going(joins).forEach(HistoryJoin::complete);
+        HistoryJoin.awaitAnswers(network, going(joins));
+        going(joins).forEach(HistoryJoin::complete);
         for (HistoryJoin join : going(joins)) {
             assertFalse(spent.contains(token), "a token has admitted two keys");
             if (!token.terms().isReusable()) {
                 spent.add(token);
             }
-            network.any(network.certified()).filter(it -> !it.isBehindNat).ifPresent(join.host::dial);
+            network.any(network.certified())
+                    .filter(it -> !it.isBehindNat)
+                    .ifPresent(join.host::dial);
             if (!network.oneIn(3)) {
                 join.checkEffect();
             }
@@ -129,14 +146,18 @@ going(joins).forEach(HistoryJoin::complete);
         boolean wasDiskFull = issuer.isDiskFull();
         boolean wasBehindNat = issuer.isBehindNat;
         Optional<RefusalChecker> checker = RefusalChecker.beforeRequest(network);
-        List<HistoryJoin> joins = joinTogether(List.of(host), token, join -> {
-            switch (random.nextInt(4)) {
-                case 0 -> join.cancel("interrupted");
-                case 1 -> issuer.fillDisk(true);
-                case 2 -> issuer.isBehindNat = true;
-                default -> {}
-            }
-        });
+        List<HistoryJoin> joins =
+                joinTogether(
+                        List.of(host),
+                        token,
+                        join -> {
+                            switch (random.nextInt(4)) {
+                                case 0 -> join.cancel("interrupted");
+                                case 1 -> issuer.fillDisk(true);
+                                case 2 -> issuer.isBehindNat = true;
+                                default -> {}
+                            }
+                        });
         issuer.daemon.diskFailure = wasDiskFull ? issuer.daemon.diskFailure : null;
         issuer.isBehindNat = wasBehindNat;
         if (!joins.isEmpty() && going(joins).isEmpty()) {
@@ -147,8 +168,12 @@ going(joins).forEach(HistoryJoin::complete);
     /** The last two hosts have one name. */
     private void joinUnderOneName() {
         network.partition(host -> host.number % 2);
-        for (HistoryHost twin : network.hosts.subList(network.hosts.size() - 2, network.hosts.size())) {
-            network.any(network.administrators().stream().filter(it -> network.canDial(twin, it)).toList())
+        for (HistoryHost twin :
+                network.hosts.subList(network.hosts.size() - 2, network.hosts.size())) {
+            network.any(
+                            network.administrators().stream()
+                                    .filter(it -> network.canDial(twin, it))
+                                    .toList())
                     .ifPresent(issuer -> join(twin, commands.invite(issuer)));
         }
     }
@@ -159,7 +184,10 @@ going(joins).forEach(HistoryJoin::complete);
         HistoryHost.Records old = network.any(backupsOf(host)).orElseThrow();
         int loss = random.nextInt(5);
         if (loss > 1) {
-            host.stored = new HistoryHost.Records(loss == 2 ? host.stored.log() : old.log(), loss == 3 ? host.stored.documents() : old.documents());
+            host.stored =
+                    new HistoryHost.Records(
+                            loss == 2 ? host.stored.log() : old.log(),
+                            loss == 3 ? host.stored.documents() : old.documents());
             spent.removeIf(token -> token.issuer() == host);
             String files = loss == 2 ? "documents" : loss == 3 ? "log" : "log and documents";
             network.note((old.log().isEmpty() ? "lose " : "roll back ") + files, host);
@@ -201,7 +229,11 @@ going(joins).forEach(HistoryJoin::complete);
 
     /** A new host connects to two members with their password, and so relays between them. */
     private void connectByPassword(HistoryHost host) {
-        List<HistoryHost> open = new ArrayList<>(network.certified().stream().filter(it -> it.hasRing() && !it.isBehindNat).toList());
+        List<HistoryHost> open =
+                new ArrayList<>(
+                        network.certified().stream()
+                                .filter(it -> it.hasRing() && !it.isBehindNat)
+                                .toList());
         if (host.isInNetwork || open.isEmpty()) {
             return;
         }
@@ -232,18 +264,28 @@ going(joins).forEach(HistoryJoin::complete);
         assertTrue(network.passUntil(DEPARTURE_SECONDS, isTaken::isDone), "the departure hangs");
         if (isTaken.join()) {
             network.count("departed");
-            assertTrue(network.certified().stream().filter(it -> it != host).map(it -> network.ledger.viewOf(it).statuses.get(key)).anyMatch(it -> it == Member.Status.LEFT || it == Member.Status.REVOKED), "no member has the departure");
+            assertTrue(
+                    network.certified().stream()
+                            .filter(it -> it != host)
+                            .map(it -> network.ledger.viewOf(it).statuses.get(key))
+                            .anyMatch(
+                                    it -> it == Member.Status.LEFT || it == Member.Status.REVOKED),
+                    "no member has the departure");
         }
         reinstall(host);
     }
 
     private void terminateEphemeralHost() {
-        network.any(network.hosts(it -> it.identity != null && it.identity.certificate().grant().isEphemeral())).ifPresent(host -> {
-            terminate(host);
-            if (random.nextBoolean()) {
-                network.pass(AdministratorSteps.ABSENCE.toSeconds() + 5);
-            }
-        });
+        network.any(
+                        network.hosts(it ->
+                                it.identity != null
+                                        && it.identity.certificate().grant().isEphemeral()))
+                .ifPresent(host -> {
+                    terminate(host);
+                    if (random.nextBoolean()) {
+                        network.pass(AdministratorSteps.ABSENCE.toSeconds() + 5);
+                    }
+                });
     }
 
     private void reinstall(HistoryHost host) {
@@ -253,7 +295,8 @@ going(joins).forEach(HistoryJoin::complete);
     }
 
     private List<HistoryHost.Records> backupsOf(HistoryHost host) {
-        return backups.computeIfAbsent(host, _ -> new ArrayList<>(List.of(HistoryHost.Records.NONE)));
+        return backups.computeIfAbsent(
+                host, _ -> new ArrayList<>(List.of(HistoryHost.Records.NONE)));
     }
 
     private void asAdministrator(Consumer<HistoryHost> action) {
@@ -262,7 +305,8 @@ going(joins).forEach(HistoryJoin::complete);
 
     /** Mostly a running host that is not connected. */
     private HistoryHost outsider() {
-        return network.any(network.hosts(it -> it.isUp() && it.daemon.peer().establishedCount() == 0))
+        return network.any(
+                        network.hosts(it -> it.isUp() && it.daemon.peer().establishedCount() == 0))
                 .filter(_ -> !network.oneIn(5))
                 .orElseGet(() -> network.any(network.hosts).orElseThrow());
     }

@@ -1,8 +1,5 @@
 package weave.gossip.mesh;
 
-import weave.gossip.membership.Grant;
-import java.util.Optional;
-import weave.gossip.membership.TestDocuments;
 import static java.util.stream.Collectors.toSet;
 
 import java.util.ArrayDeque;
@@ -14,12 +11,15 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import weave.core.peer.PeerName;
+import weave.gossip.membership.Grant;
 import weave.gossip.membership.LogRecord;
 import weave.gossip.membership.Member.Status;
 import weave.gossip.membership.MemberKey;
+import weave.gossip.membership.TestDocuments;
 
 /**
  * Who is a member for a host that knows some events, by the rules of docs/protocol/membership.md.
@@ -121,21 +121,27 @@ final class MembershipModel {
         of(Kind.ADMIT, Kind.APPOINT)
                 .sorted(Comparator.comparing(it -> !isValid(it)))
                 .forEach(it -> certificates.putIfAbsent(it.subject, it));
-        certificates.forEach((key, it) -> statuses.put(key, endOf(key).orElse(isValid(it) ? Status.DISPLACED : Status.VOID)));
+        certificates.forEach((key, it) ->
+                statuses.put(key, endOf(key).orElse(isValid(it) ? Status.DISPLACED : Status.VOID)));
         running().forEach(it -> claim(certificates.get(it.subject), Status.ADMINISTRATOR));
         certificates.values().stream().sorted(SENIORITY).forEach(it -> claim(it, Status.MEMBER));
         addEphemeralHosts();
-        certificates.values().stream().filter(it -> statuses.get(it.subject) != Status.LEFT).forEach(it -> revokedNames.add(it.name));
+        certificates.values().stream()
+                .filter(it -> statuses.get(it.subject) != Status.LEFT)
+                .forEach(it -> revokedNames.add(it.name));
         revokedNames.removeAll(holders.keySet());
     }
 
     /** The same documents with more events. */
     MembershipModel with(Stream<Event> more) {
-        return new MembershipModel(Stream.concat(events.stream(), more).toList(), departed, listings);
+        return new MembershipModel(
+                Stream.concat(events.stream(), more).toList(), departed, listings);
     }
 
     Set<String> groupsOf(PeerName name) {
-        return holders.containsKey(name) ? Set.copyOf(certificates.get(holders.get(name)).grant.groups()) : Set.of();
+        return holders.containsKey(name)
+                ? Set.copyOf(certificates.get(holders.get(name)).grant.groups())
+                : Set.of();
     }
 
     /** Whether a password admits a host under this name. */
@@ -145,7 +151,10 @@ final class MembershipModel {
 
     /** Whether an ephemeral host's certificate is no newer than its issuer's list. */
     boolean hasListed(Event certificate) {
-        return listings.stream().anyMatch(it -> it.appointment() == certificate.authority && it.version() >= TestDocuments.clockOf(certificate.record));
+        return listings.stream()
+                .anyMatch(it ->
+                        it.appointment() == certificate.authority
+                                && it.version() >= TestDocuments.clockOf(certificate.record));
     }
 
     boolean isRunning(Event appointment) {
@@ -175,11 +184,14 @@ final class MembershipModel {
     }
 
     boolean isUsed(Event invitation) {
-        return Stream.concat(of(Kind.ADMIT, Kind.APPOINT), certificates.values().stream()).anyMatch(it -> it.invitation == invitation);
+        return Stream.concat(of(Kind.ADMIT, Kind.APPOINT), certificates.values().stream())
+                .anyMatch(it -> it.invitation == invitation);
     }
 
     private Optional<Status> endOf(MemberKey key) {
-        if (standing.stream().anyMatch(it -> it.kind == Kind.REVOKE && !it.isDeparture && it.subject.equals(key))) {
+        if (standing.stream()
+                .anyMatch(it ->
+                        it.kind == Kind.REVOKE && !it.isDeparture && it.subject.equals(key))) {
             return Optional.of(Status.REVOKED);
         }
         return Optional.of(Status.LEFT).filter(_ -> isRevoked(key) || departed.contains(key));
@@ -190,9 +202,13 @@ final class MembershipModel {
         List<Listing> valid = listings.stream().filter(it -> isRunning(it.appointment())).toList();
         for (Listing listing : valid) {
             for (Event it : listing.certificates()) {
-                if (events.contains(it.authority) && certificates.putIfAbsent(it.subject, it) == null) {
+                if (events.contains(it.authority)
+                        && certificates.putIfAbsent(it.subject, it) == null) {
                     boolean isExpired = valid.stream().anyMatch(one -> one.expired().contains(it));
-                    statuses.put(it.subject, endOf(it.subject).orElse(isExpired ? Status.EXPIRED : Status.DISPLACED));
+                    statuses.put(
+                            it.subject,
+                            endOf(it.subject)
+                                    .orElse(isExpired ? Status.EXPIRED : Status.DISPLACED));
                     claim(it, Status.MEMBER);
                 }
             }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
+
 /**
  * One random history of commands and faults on hosts with default settings, in virtual time. The
  * seed decides everything, also whether the network has members.
@@ -40,8 +41,12 @@ final class NetworkHistory {
         this.seed = seed;
         // The first values of Random are alike for consecutive seeds.
         random = new Random(new SplittableRandom(seed).nextLong());
-        beginning = seed % 2 == 0 ? Beginning.PLAIN : seed % 6 == 3 ? Beginning.MOVED : Beginning.FOUNDED;
-        network = new HistoryNetwork(random, beginning == Beginning.PLAIN || random.nextInt(3) == 0);
+        beginning =
+                seed % 2 == 0
+                        ? Beginning.PLAIN
+                        : seed % 6 == 3 ? Beginning.MOVED : Beginning.FOUNDED;
+        network =
+                new HistoryNetwork(random, beginning == Beginning.PLAIN || random.nextInt(3) == 0);
         addresses = new AddressSteps(network);
         commands = new AdministratorSteps(network);
         members = new MemberSteps(network, addresses, commands);
@@ -125,7 +130,8 @@ final class NetworkHistory {
 
     private void inviteEach(List<HistoryHost> hosts) {
         for (HistoryHost host : hosts) {
-            network.any(network.administrators()).ifPresent(it -> members.join(host, commands.invite(it)));
+            network.any(network.administrators())
+                    .ifPresent(it -> members.join(host, commands.invite(it)));
             network.pass(0.5);
         }
     }

@@ -1,11 +1,12 @@
 package weave.gossip.mesh;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import java.util.TreeMap;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import weave.testkit.Seed;
 import weave.testkit.Soak;
 
@@ -25,7 +26,13 @@ class NetworkHistoryTest {
     void shouldKeepTheGuaranteesWhenThereAreManyHistories() {
         Map<String, Integer> counts = run(Seed.rounds(800));
 
-        List<String> rare = List.of("circle of 2", "circle of 3", "retroactive", "join failed: expired", "join failed: used");
+        List<String> rare =
+                List.of(
+                        "circle of 2",
+                        "circle of 3",
+                        "retroactive",
+                        "join failed: expired",
+                        "join failed: used");
         assertTrue(counts.keySet().containsAll(rare), counts::toString);
     }
 
@@ -33,7 +40,9 @@ class NetworkHistoryTest {
         long first = Seed.next(NetworkHistoryTest.class);
         Map<String, Integer> counts = new TreeMap<>();
         for (int i = 0; i < histories; i++) {
-            new NetworkHistory(first + i).run().forEach((kind, count) -> counts.merge(kind, count, Integer::sum));
+            new NetworkHistory(first + i)
+                    .run()
+                    .forEach((kind, count) -> counts.merge(kind, count, Integer::sum));
         }
         System.out.println(histories + " histories: " + counts);
         return counts;

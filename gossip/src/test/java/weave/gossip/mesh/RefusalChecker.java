@@ -1,16 +1,17 @@
 package weave.gossip.mesh;
 
-import java.util.ArrayList;
-import weave.gossip.ipam.Cidr;
-import java.util.stream.Collectors;
-import weave.gossip.membership.HostIdentity;
-import java.util.List;
-import java.util.Map;
-import weave.gossip.membership.MeshMembership;
-import java.util.Optional;
-import weave.core.peer.PeerName;
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import weave.core.peer.PeerName;
+import weave.gossip.ipam.Cidr;
+import weave.gossip.membership.HostIdentity;
+import weave.gossip.membership.MeshMembership;
+
 /** Checks that a refused or failed request has changed nothing and blocks nothing, on any host. */
 final class RefusalChecker {
     /** Far below the 20 s and 60 s for which a join may hold allocations back. */
@@ -36,11 +37,21 @@ final class RefusalChecker {
             List<String> directPeers,
             Set<PeerName> neighbours) {
         static State of(HistoryHost host) {
-            return new State(host, host.identity, host.known, host.stored,
-                    host.allocator().status().entries().stream().map(it -> it.token() + " " + it.peer()).toList(),
-                    host.machine.interfaces.keySet().stream().map(host.allocator().all()::get).toList(),
+            return new State(
+                    host,
+                    host.identity,
+                    host.known,
+                    host.stored,
+                    host.allocator().status().entries().stream()
+                            .map(it -> it.token() + " " + it.peer())
+                            .toList(),
+                    host.machine.interfaces.keySet().stream()
+                            .map(host.allocator().all()::get)
+                            .toList(),
                     host.router().given(),
-                    host.router().membership().neighbours().stream().map(MeshMembership.Neighbour::name).collect(Collectors.toSet()));
+                    host.router().membership().neighbours().stream()
+                            .map(MeshMembership.Neighbour::name)
+                            .collect(Collectors.toSet()));
         }
     }
 
@@ -89,25 +100,41 @@ final class RefusalChecker {
         for (int i = 0; i < after.size(); i++) {
             assertEquals(before.get(i), after.get(i), "a refused request has changed a host");
         }
-        assertEquals(allocating, allocate(network, allocating), "the hosts that allocate after a refused request");
+        assertEquals(
+                allocating,
+                allocate(network, allocating),
+                "the hosts that allocate after a refused request");
     }
 
     /** Whether no host is about to expire another, or to free or request addresses by itself. */
     private static boolean isAtRest(HistoryNetwork network) {
-        return network.hosts(HistoryHost::isUp).stream().noneMatch(it -> it.allocator().isChecking() || it.daemon.ipam().isJoinPending())
-                && network.certified().stream().allMatch(host -> host.membership().administration().ephemeralHosts().stream().allMatch(it -> host.router().peers().find(it.name()).isPresent()));
+        return network.hosts(HistoryHost::isUp).stream()
+                        .noneMatch(it ->
+                                it.allocator().isChecking() || it.daemon.ipam().isJoinPending())
+                && network.certified().stream()
+                        .allMatch(host ->
+                                host.membership().administration().ephemeralHosts().stream()
+                                        .allMatch(it ->
+                                                host.router().peers().find(it.name()).isPresent()));
     }
 
     /** Whether a host is alone, without a ring, and free to create one. */
     private static boolean isNew(HistoryHost host) {
-        return host.isUp() && host.isUnspoilt && !host.hasRing() && !host.isDiskFull() && host.router().peers().count() == 1;
+        return host.isUp()
+                && host.isUnspoilt
+                && !host.hasRing()
+                && !host.isDiskFull()
+                && host.router().peers().count() == 1;
     }
 
     /** Returns the hosts that have got an address without waiting. */
     private static List<HistoryHost> allocate(HistoryNetwork network, List<HistoryHost> hosts) {
         hosts.forEach(it -> it.machine.attach(PROBE));
-        network.passUntil(ALLOCATION_SECONDS, () -> hosts.stream().noneMatch(it -> it.machine.isPending(PROBE)));
-        List<HistoryHost> served = hosts.stream().filter(it -> it.machine.interfaces.containsKey(PROBE)).toList();
+        network.passUntil(
+                ALLOCATION_SECONDS,
+                () -> hosts.stream().noneMatch(it -> it.machine.isPending(PROBE)));
+        List<HistoryHost> served =
+                hosts.stream().filter(it -> it.machine.interfaces.containsKey(PROBE)).toList();
         for (HistoryHost host : hosts) {
             host.machine.cancelPending();
             host.machine.detach(PROBE);

@@ -21,23 +21,13 @@ final class TestPeer {
     final ReadyOverlay overlay = new ReadyOverlay("sleeve");
 
     private TestPeer(
-            ControlLoop loop,
-            Transport transport,
-            InetAddress host,
-            long seed,
-            MeshConfig config) {
+            ControlLoop loop, Transport transport, InetAddress host, long seed, MeshConfig config) {
         QuietLog.begin();
         this.host = host;
         this.name = config.name();
         this.table = new ForwardingTable(ForwardingSnapshot.alone(name.value()));
         this.router =
-                new MeshRouter(
-                        config,
-                        loop,
-                        transport,
-                        List.of(overlay),
-                        table,
-                        new Random(seed));
+                new MeshRouter(config, loop, transport, List.of(overlay), table, new Random(seed));
         try {
             router.start();
         } catch (IOException e) {

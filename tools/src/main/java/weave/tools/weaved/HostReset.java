@@ -1,6 +1,5 @@
 package weave.tools.weaved;
 
-import weave.tools.policy.network.EnforcedFile;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -32,6 +31,7 @@ import weave.tools.host.monitor.HostState;
 import weave.tools.kubernetes.setup.ClusterSafeguardsCache;
 import weave.tools.membership.Departure;
 import weave.tools.membership.MemberFiles;
+import weave.tools.policy.network.EnforcedFile;
 import weave.tools.support.FileTrouble;
 import weave.tools.support.HostException;
 import weave.tools.support.http.HttpAddress;
