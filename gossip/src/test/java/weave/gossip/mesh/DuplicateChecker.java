@@ -148,6 +148,10 @@ final class DuplicateChecker {
     }
 
     private void duplicate(HistoryHost host, Cidr cidr, HistoryHost holder) {
+        if (host != holder && (isRevokedEphemeral(host) || isRevokedEphemeral(holder))) {
+            network.count("duplicate on a revoked ephemeral host");
+            return;
+        }
         boolean isInContact =
                 wholeSinceNanos >= 0
                         && network.loop.nanoTime() - wholeSinceNanos > CONTACT_SECONDS * 1e9
@@ -156,6 +160,14 @@ final class DuplicateChecker {
                 isPastLimit && !isInContact && holder != host,
                 () -> "%s got %s, which %s has".formatted(host, cidr, holder));
         network.count("unavoidable duplicate");
+    }
+
+    /** Its ranges are reclaimed although its containers may run, because members refuse it. */
+    private boolean isRevokedEphemeral(HistoryHost host) {
+        return host.identity != null
+                && host.identity.certificate().grant().isEphemeral()
+                && network.hosts(it -> it.identity != null).stream()
+                        .anyMatch(it -> network.ledger.viewOf(it).isRevoked(host.key()));
     }
 
     private boolean isUndisturbed() {

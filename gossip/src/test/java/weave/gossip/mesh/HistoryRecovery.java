@@ -48,7 +48,7 @@ final class HistoryRecovery {
         }
         network.hosts(it -> !it.isUp()).forEach(network::start);
         network.hosts.forEach(host -> List.copyOf(host.directPeers).forEach(host::dial));
-        if (!network.certified().isEmpty()) {
+        if (network.ledger.isFounded() && !network.inside().isEmpty()) {
             gatherMembers();
         }
         network.await(
@@ -98,6 +98,10 @@ final class HistoryRecovery {
             if (refused.isEmpty() && network.duplicates.isWhole()) {
                 revokeAbsentMembers(hub);
                 return;
+            }
+            if (round == 2) {
+                // A member in the transition would take the replaced hosts in again.
+                network.certified().forEach(it -> it.useKeyring(HistoryHost.CLOSED));
             }
             for (HistoryHost host : refused) {
                 if (round < 2 && network.administrators().contains(hub)) {

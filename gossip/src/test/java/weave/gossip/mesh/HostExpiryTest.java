@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import weave.gossip.ipam.Cidr;
 import weave.gossip.ipam.Ipam;
@@ -28,6 +27,7 @@ import weave.gossip.membership.MembershipException;
 import weave.gossip.testkit.InMemoryNetwork;
 import weave.gossip.testkit.VirtualLoop;
 import weave.testkit.Seed;
+import weave.testkit.Soak;
 
 /** Ephemeral hosts lose their membership and their ranges after their absence, and no sooner. */
 class HostExpiryTest {
@@ -167,7 +167,7 @@ class HostExpiryTest {
     }
 
     @Test
-    @Tag("soak")
+    @Soak
     void shouldKeepTheRangeWhen500HostsComeAndGo() {
         comeAndGo(500);
     }

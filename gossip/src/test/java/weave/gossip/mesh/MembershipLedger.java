@@ -64,6 +64,10 @@ final class MembershipLedger {
         add(founding, founder.founding());
     }
 
+    boolean isFounded() {
+        return founding != null;
+    }
+
     /** Allows one new record, until {@link #expectNoLonger}. */
     void expect(Event event) {
         expected.add(event);

@@ -20,6 +20,9 @@ final class RefusalChecker {
     /** Long enough for any change to be stored and gossiped. */
     private static final double SPREAD_SECONDS = 2;
 
+    /** Longer than a host's wait before its first ring, and than a round of periodic gossip. */
+    private static final double REST_SECONDS = 35;
+
     private static final String PROBE = "probe";
 
     private final HistoryNetwork network;
@@ -82,7 +85,7 @@ final class RefusalChecker {
         List<State> last;
         do {
             last = states(network);
-            network.pass(SPREAD_SECONDS);
+            network.pass(REST_SECONDS);
         } while (!last.equals(states(network)));
         return Optional.of(new RefusalChecker(network, allocating)).filter(_ -> isAtRest(network));
     }
@@ -106,11 +109,13 @@ final class RefusalChecker {
                 "the hosts that allocate after a refused request");
     }
 
-    /** Whether no host is about to expire another, or to free or request addresses by itself. */
+    /** Whether no host is about to expire another, or to request or withhold addresses. */
     private static boolean isAtRest(HistoryNetwork network) {
         return network.hosts(HistoryHost::isUp).stream()
                         .noneMatch(it ->
-                                it.allocator().isChecking() || it.daemon.ipam().isJoinPending())
+                                it.allocator().isChecking()
+                                        || it.daemon.ipam().isJoinPending()
+                                        || !it.allocator().status().conflicts().isEmpty())
                 && network.certified().stream()
                         .allMatch(host ->
                                 host.membership().administration().ephemeralHosts().stream()

@@ -33,6 +33,7 @@ import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.report.Report;
 import weave.tools.mesh.ClusterPeers;
 import weave.tools.mesh.IdentityService;
+import weave.tools.mesh.PeersService;
 import weave.tools.mesh.StartPeers;
 import weave.tools.support.http.Routes;
 import weave.tools.support.metrics.MetricGroup;
@@ -47,7 +48,6 @@ import weave.tools.workload.namespace.Identity;
 public final class IpamService implements Service {
     private static final String QUARANTINE_KEY = "quarantined-addresses";
     private static final String INHERITED_KEY = "quarantined-ranges";
-    private static final String MEMBERS_KEY = "member-addresses";
 
     private final MeshRouter mesh;
     private final NettyControlLoop loop;
@@ -133,7 +133,8 @@ public final class IpamService implements Service {
 
     /** The members that this host has been connected to, each as its name and address. */
     private List<String> rememberedMembers() {
-        return new String(store.get(MEMBERS_KEY).orElse(new byte[0]), StandardCharsets.UTF_8)
+        return new String(
+                        store.get(PeersService.MEMBERS).orElse(new byte[0]), StandardCharsets.UTF_8)
                 .lines()
                 .map(line -> line.replaceFirst(" (\\S+) .*", " at $1"))
                 .toList();

@@ -7,15 +7,22 @@ import weave.gossip.membership.Membership;
 
 /** What a reset of this host means for its network. */
 public final class Departure {
+    private static final String LAST_ADMINISTRATOR =
+            "this host is the network's only administrator, and the reset deletes its key: the %s"
+                    + " could never invite or revoke a host again. Run `weave members promote HOST`"
+                    + " first; afterwards only `weave invite --new-network` helps";
+    private static final String UNANNOUNCED =
+            "no member has learned that this host leaves; unless it joins again, run `weave revoke"
+                    + " %s` on an administrator";
+
     private Departure() {}
 
     /** Present if the reset leaves other members without an administrator. */
     public static Optional<String> warning(Membership own) {
         long others = others(own);
         return Optional.of(
-                        "this host is the network's only administrator, and the reset deletes its key: the %s could never invite or revoke a host again. Run `weave members promote HOST` first; afterwards only `weave invite --new-network` helps"
-                                .formatted(
-                                        others == 1 ? "other member" : others + " other members"))
+                        LAST_ADMINISTRATOR.formatted(
+                                others == 1 ? "other member" : others + " other members"))
                 .filter(_ -> others > 0 && isOnlyAdministrator(own));
     }
 
@@ -29,8 +36,7 @@ public final class Departure {
 
     /** The line for a departure that no member has taken. */
     public static String unannounced(Membership own) {
-        return "no member has learned that this host leaves; unless it joins again, run `weave revoke %s` on an administrator"
-                .formatted(own.identity().certificate().name());
+        return UNANNOUNCED.formatted(own.identity().certificate().name());
     }
 
     private static long others(Membership own) {

@@ -21,7 +21,8 @@ import weave.tools.support.task.Threads;
  * sent. On the control loop only; the disk has a thread of its own.
  */
 public final class PeersService implements Service {
-    private static final String MEMBERS = "member-addresses";
+    /** The state key of the remembered members. */
+    public static final String MEMBERS = "member-addresses";
 
     private final MeshRouter mesh;
     private final StartPeers memory;

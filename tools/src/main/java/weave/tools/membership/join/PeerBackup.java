@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.gossip.store.StateStore;
 import weave.tools.daemon.config.IdentitySettings;
+import weave.tools.mesh.PeersService;
 import weave.tools.support.AtomicFile;
 import weave.tools.support.FileTrouble;
 
@@ -30,7 +31,7 @@ public final class PeerBackup {
     private static final String SUFFIX = ".peers";
 
     private static final int LENGTH_MAX = 1 << 20;
-    private static final String MEMBERS = "member-addresses";
+    private static final String MEMBERS = PeersService.MEMBERS;
     private static final String TARGETS = "direct-peers";
     private static final String ISSUER = "issuer-peer";
     private static final List<String> DIRECT = List.of(TARGETS, "supplied-peers", ISSUER);
