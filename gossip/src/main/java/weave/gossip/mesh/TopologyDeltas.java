@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import weave.core.peer.PeerName;
 import weave.gossip.channel.GossipException;
 import weave.gossip.topology.Peer;
@@ -99,7 +100,24 @@ final class TopologyDeltas implements NeighbourChannel {
         if (!bases.isEmpty()) {
             say(from, DeltaData.news(peers, bases));
         }
+        Set<PeerName> missed =
+                summary.records().stream()
+                        .map(PeerNews::name)
+                        .filter(this::isMissed)
+                        .collect(Collectors.toSet());
+        if (!missed.isEmpty()) {
+            say(from, DeltaData.wanted(peers, missed));
+        }
         merge(summary.records(), from);
+    }
+
+    /**
+     * Whether a known record links to an unknown peer. A held record outlives the collection of its
+     * neighbours, and no later delta mentions them again.
+     */
+    private boolean isMissed(PeerName name) {
+        return peers.findRecorded(name).isEmpty()
+                && peers.recorded().stream().anyMatch(it -> it.connection(name).isPresent());
     }
 
     private static boolean isNewer(Peer ours, PeerNews theirs) {

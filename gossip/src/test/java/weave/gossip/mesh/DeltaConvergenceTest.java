@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
 import weave.gossip.testkit.InMemoryNetwork;
 import weave.gossip.testkit.VirtualLoop;
+import weave.gossip.topology.ConnectionRecord;
 import weave.gossip.topology.PeerRecord;
+import weave.gossip.topology.Peers;
 import weave.testkit.Seed;
 
 /**
@@ -38,6 +41,22 @@ class DeltaConvergenceTest {
     void shouldAgreeWhenSomeAreOriginals() {
         int mask = random.nextInt(1 << PEERS);
         stormAndSettle(i -> (mask & 1 << i) != 0);
+    }
+
+    @Test
+    void shouldLearnOfAPeerAgainWhenItWasCollectedBehindAHeldOne() {
+        links.addAll(List.of(new int[] {0, 1}, new int[] {2, 1}));
+        List.of(1, 0, 2).forEach(i -> start(i, _ -> true));
+        Peers known = peers[0].router.peers();
+        assertTrue(loop.runUntil(65, () -> isConnected() && known.count() == 3));
+        loop.runSeconds(5);
+        // A collection between the handshake and the registration of a connection.
+        ConnectionRecord link = known.self().connection(peers[1].router.name()).orElseThrow();
+        known.connectionRemoved(link.remote());
+        assertEquals(1, known.garbageCollect().removed().size());
+        known.connectionAdded(link);
+
+        assertTrue(loop.runUntil(65, () -> known.count() == 3));
     }
 
     private void stormAndSettle(IntPredicate takesDeltas) {
