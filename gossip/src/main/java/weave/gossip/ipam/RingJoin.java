@@ -173,19 +173,25 @@ final class RingJoin {
                 .map(use -> use + ", which the network may have given to another" + DETACH);
     }
 
-    /** A use of an address that a related ring takes from this host, as after {@code rmpeer}. */
+    /**
+     * A use of an address that a related ring takes from this host, as after {@code rmpeer}. A
+     * founder that was installed again has a new ring with the same seeds, so a ring that no peer
+     * shares proves nothing.
+     */
     private Optional<String> taken(Ring theirs) {
         if (theirs.isEmpty()) {
             return Optional.empty();
         }
-        if (estate.ring().isEmpty()) {
+        if (estate.ring().isEmpty() || !isShared()) {
             AddressSet foreign = AddressSet.of(List.of(estate.universe()));
             theirs.ownedBy(estate.self()).forEach(foreign::remove);
             return firstUse(foreign.ranges());
         }
-        List<Dispute> disputes =
-                RingMerge.merge(estate.ring(), theirs, estate::isAnyInUse).disputes();
-        return firstUse(disputes.stream().map(Dispute::range).toList());
+        RingMerge.Result merged = RingMerge.merge(estate.ring(), theirs, estate::isAnyInUse);
+        AddressSet lost = AddressSet.of(estate.owned());
+        merged.ring().ownedBy(estate.self()).forEach(lost::remove);
+        merged.disputes().forEach(it -> lost.add(it.range()));
+        return firstUse(lost.ranges());
     }
 
     private Optional<String> firstUse(List<AddressRange> ranges) {

@@ -173,6 +173,23 @@ class RingJoinTest {
     }
 
     @Test
+    void shouldRefuseWhenTheFounderWasInstalledAgainAndUsesAnotherHostsAddress() {
+        SimulatedHost founder = host("consensus");
+        SimulatedHost issuer = host("consensus");
+        attach(founder, "first");
+        join(issuer, founder);
+        attach(issuer, "running");
+        issuer.daemon.peer().router.forget(List.of(founder.daemon.peer().host.getHostAddress()));
+        founder.reinstall();
+        founder.start(List.of());
+        CompletableFuture<?> copy = founder.attach("copy", issuer.interfaces.get("running"));
+        assertTrue(loop.runUntil(15, copy::isDone));
+        copy.join();
+
+        assertTrue(objection(founder, issuer).contains("has given away"));
+    }
+
+    @Test
     void shouldAllocateAgainWhenTheCommandHasDied() {
         SimulatedHost issuer = host("consensus");
         SimulatedHost joiner = host("consensus");
