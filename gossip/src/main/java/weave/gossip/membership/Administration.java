@@ -395,7 +395,9 @@ public final class Administration {
         }
         throw new MembershipException(
                 "this host is not an administrator; run the command on "
-                        + String.join(" or ", names.subList(0, Math.min(3, names.size()))));
+                        + String.join(" or ", names.subList(0, Math.min(3, names.size())))
+                        + " (if no administrator is left, see --new-network in `weave invite"
+                        + " --help`)");
     }
 
     private void requireAnother(Member member, String outcome) throws MembershipException {

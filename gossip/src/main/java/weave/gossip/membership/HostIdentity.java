@@ -28,6 +28,16 @@ public final class HostIdentity {
      */
     public static HostIdentity found(
             PeerName name, String nickName, Instant now, RandomGenerator random) {
+        return found(name, nickName, List.of(), now, random);
+    }
+
+    /** The same for a founder that is in some groups. */
+    public static HostIdentity found(
+            PeerName name,
+            String nickName,
+            List<String> groups,
+            Instant now,
+            RandomGenerator random) {
         SigningKey key = SigningKey.generate(random);
         byte[] secret = new byte[Digest.LENGTH];
         random.nextBytes(secret);
@@ -39,7 +49,7 @@ public final class HostIdentity {
                         true,
                         0,
                         true,
-                        Grant.NONE);
+                        new Grant(groups, Optional.empty()));
         LogRecord founding = LogRecord.sign(key, Digest.ZERO, Digest.of(secret), 0, now, own);
         return new HostIdentity(key, founding, new Credential(List.of()), founding);
     }

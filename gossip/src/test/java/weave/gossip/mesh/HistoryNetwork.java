@@ -204,17 +204,16 @@ final class HistoryNetwork {
 
     /** The last steps, and the state of each host. */
     String describe() {
-        return Stream.concat(
-                        story.stream(),
-                        hosts(HistoryHost::isUp).stream().map(HistoryNetwork::describe))
+        return Stream.concat(story.stream(), hosts(HistoryHost::isUp).stream().map(this::describe))
                 .collect(Collectors.joining("\n"));
     }
 
-    private static String describe(HistoryHost host) {
-        return "%s, key %s, has %s\n  %s\n  %s\n  %s"
+    private String describe(HistoryHost host) {
+        return "%s, key %s, sees %s, has %s\n  %s\n  %s\n  %s"
                 .formatted(
                         host,
                         host.identity,
+                        hosts(host::sees),
                         host.machine.interfaces,
                         host.router().ownStatus().connections(),
                         host.allocator().status(),

@@ -56,7 +56,7 @@ final class Enrolment {
         }
         EnrolmentChecks.requireNoCluster(config);
         requireFreeToFound();
-        return found();
+        return found(List.of());
     }
 
     /** Whether this host is in a network that it does not administer alone. */
@@ -91,7 +91,8 @@ final class Enrolment {
                             + Listing.some(usable));
         }
         EnrolmentChecks.requireNoneCutOff(mesh, config, _ -> false);
-        return found();
+        // Policies that select this host's containers by group must go on doing so.
+        return found(own.identity().certificate().grant().groups());
     }
 
     /** Replaces any earlier identity. */
@@ -118,10 +119,14 @@ final class Enrolment {
         }
     }
 
-    private CompletableFuture<Membership> found() {
+    private CompletableFuture<Membership> found(List<String> groups) {
         return adopt(
                 HostIdentity.found(
-                        mesh.name(), config.nickname(), clock.instant(), new SecureRandom()));
+                        mesh.name(),
+                        config.nickname(),
+                        groups,
+                        clock.instant(),
+                        new SecureRandom()));
     }
 
     private void requireFreeToFound() {

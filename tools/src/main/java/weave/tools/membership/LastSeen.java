@@ -125,8 +125,8 @@ final class LastSeen implements AutoCloseable {
                 .current()
                 .ifPresent(own -> {
                     for (PeerRecord peer : peers) {
-                        if (own.roster().holderOf(peer.name()).isPresent()
-                                || own.roster().revokedNames().contains(peer.name())) {
+                        if (own.roster().members().stream()
+                                .anyMatch(it -> it.name().equals(peer.name()))) {
                             note(peer.name(), peer.nickName());
                             writer.trigger();
                         }

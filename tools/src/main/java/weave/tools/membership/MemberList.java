@@ -90,7 +90,11 @@ record MemberList(
             }
         }
         List<Member> administrators = roster.administrators();
-        if (live > 1 && administrators.stream().noneMatch(it -> seen.isReachable(it.name()))) {
+        if (mesh.membership().rejection().isPresent()
+                || MemberNames.self(own).filter(it -> !it.isLive()).isPresent()) {
+            notes.add("The other members refuse this host: see weave check");
+        } else if (live > 1
+                && administrators.stream().noneMatch(it -> seen.isReachable(it.name()))) {
             notes.add(
                     "No administrator is reachable. If all are lost, see --new-network in: weave"
                             + " invite --help");
@@ -106,9 +110,10 @@ record MemberList(
     private static Row row(Membership own, MeshRouter mesh, Member member, LastSeen seen) {
         Openness open = member.isLive() ? OpenHosts.opennessOf(own, mesh, member) : Openness.CLOSED;
         // A former member's name may be in use with another key.
+        boolean isSucceeded =
+                own.roster().holderOf(member.name()).isPresent() || seen.isReachable(member.name());
         Optional<Instant> lastSeen =
-                seen.of(member.name())
-                        .filter(_ -> member.isLive() || !seen.isReachable(member.name()));
+                seen.of(member.name()).filter(_ -> member.isLive() || !isSucceeded);
         return new Row(
                 member.nickName(),
                 member.name().toString(),

@@ -131,8 +131,10 @@ record TokenRoutes(
     }
 
     private static String founded(Membership own) {
-        return "founded network %s; this host is its administrator"
-                .formatted(own.identity().network().abbreviated());
+        return "founded network %s; this host is its administrator%s"
+                .formatted(
+                        own.identity().network().abbreviated(),
+                        Listing.inGroups(own.identity().certificate().grant().groups()));
     }
 
     /** A host that joins is refused while the log is unwritable, so no token is issued then. */
@@ -202,7 +204,7 @@ record TokenRoutes(
                             token.label(),
                             MemberNames.nickNameOf(own, token.issuer()),
                             token.invitation().isReusable() ? "reusable" : "single",
-                            token.invitation().isForAdministrator() ? "administrator" : "member",
+                            roleOf(token),
                             Integer.toString(token.uses()),
                             Listing.rough(Duration.between(now, token.invitation().expires())),
                             String.join(",", grant.groups()),
@@ -213,6 +215,13 @@ record TokenRoutes(
                         ? "No token is valid.\n"
                         : Listing.table(Listing.withoutEmptyColumns(rows));
         return CompletableFuture.completedStage(Response.text(Response.OK, text));
+    }
+
+    private static String roleOf(IssuedToken token) {
+        if (token.invitation().isForAdministrator()) {
+            return "administrator";
+        }
+        return token.invitation().grant().isEphemeral() ? "ephemeral" : "member";
     }
 
     /** The tokens that would admit a host, going by this host's clock. */

@@ -312,7 +312,8 @@ class JoinIT {
     private static String invite(Host host, String... options) {
         String[] arguments =
                 Stream.concat(Stream.of("invite"), Stream.of(options)).toArray(String[]::new);
-        return weave(host, arguments).orFail().strip().substring("weave join ".length());
+        String line = weave(host, arguments).orFail().strip();
+        return line.substring(line.lastIndexOf(' ') + 1);
     }
 
     /** With the host's own /run, in which its socket is. */

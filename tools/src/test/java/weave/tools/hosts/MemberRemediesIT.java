@@ -71,7 +71,7 @@ class MemberRemediesIT {
 
     @Test
     void shouldKeepContainersWhenEveryAdministratorIsLost() {
-        formNetwork();
+        formNetwork("--group=db");
         Container second = lab.attached(two);
         Container third = lab.attached(three);
         assertRefused("still has an administrator", weave(two, "invite", "--new-network"));
@@ -82,13 +82,16 @@ class MemberRemediesIT {
         String token = remedy.token(two, "weave invite --new-network --reusable");
         assertRefused("--replace", weave(three, "join", token));
         Remedy.inRow("the membership of another").says("weave join --replace");
-        remedy.run(three, "weave join --replace", token);
+        assertFound(
+                "left the groups db", remedy.run(three, "weave join --replace", token).stderr());
         remedy.says("weave invite --withdraw=").run(two, "weave invite", "--withdraw=" + token);
+        remedy.run(two, "weave rmpeer", "one");
+        Stream.of(two, three).forEach(it -> remedy.run(it, "weave forget", one.address()));
 
         second.awaitReaches(third, Host.SOON);
         three.terminate();
         three.start();
-        awaitMembers(three, "two .* administrator +- +now\nthree .* member");
+        awaitMembers(three, "two .* administrator +- +now +db\nthree .* member");
         two.weave("ipam", "check").orFail();
     }
 
@@ -235,9 +238,9 @@ class MemberRemediesIT {
         return remedy;
     }
 
-    private void formNetwork() {
+    private void formNetwork(String... options) {
         Stream.of(one, two, three).forEach(Host::start);
-        String token = invite(one);
+        String token = invite(one, options);
         join(two, token);
         join(three, token);
         two.awaitConnectedTo(three);

@@ -115,7 +115,9 @@ final class JoinProcedure {
             return stay();
         }
         boolean wasMember = isRepeated && progress().isListed();
+        List<String> formerGroups = ownGroups();
         JoinOutcome.Accepted accepted = enrol(offer, isRepeated);
+        warnOfLostGroups(formerGroups);
         MemberCommands.persistFlag(weave, host);
         pending.delete();
         requireSuccess(daemon.complete(offer.answer().given(), accepted.facts()));
@@ -156,6 +158,26 @@ final class JoinProcedure {
     private Optional<SigningKey> ownKey() {
         return JoinDaemonStart.identityIn(new IdentityFile(host.identityFile()))
                 .map(HostIdentity::key);
+    }
+
+    private List<String> ownGroups() {
+        return JoinDaemonStart.identityIn(new IdentityFile(host.identityFile()))
+                .map(it -> it.certificate().grant().groups())
+                .orElse(List.of());
+    }
+
+    /** A policy that isolates containers by their host's group stops doing so. */
+    private void warnOfLostGroups(List<String> former) {
+        List<String> lost = new ArrayList<>(former);
+        lost.removeAll(ownGroups());
+        if (!lost.isEmpty()) {
+            weave.complain(
+                    "warning: this host has left the groups "
+                            + String.join(", ", lost)
+                            + ", so their policies no longer protect its containers; to restore"
+                            + " that, revoke the host, and join it with a token from `weave invite"
+                            + " --group`");
+        }
     }
 
     /** Tries the keys that the issuer may know already, and a new one if those are revoked. */

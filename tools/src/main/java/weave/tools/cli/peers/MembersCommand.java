@@ -32,7 +32,9 @@ import weave.tools.support.http.BareHttp.Reply;
             "  weave members promote host2"
         })
 final class MembersCommand extends Subcommand {
-    @Option(names = "--all", description = "Include former members.")
+    @Option(
+            names = "--all",
+            description = "Include former members, except expired ephemeral hosts.")
     private boolean isAll;
 
     @Option(
