@@ -168,9 +168,9 @@ final class HistoryJoin {
             assertTrue(
                     host.hasRing() || !issuer.hasRing(),
                     () -> host + " has joined without the ring");
-            assertEquals(
-                    List.of(),
-                    host.allocator().status().conflicts(),
+            // Earlier conflicts with other peers stay until these send their rings again.
+            assertFalse(
+                    host.allocator().status().conflicts().stream().anyMatch(it -> it.peer().startsWith(issuer.name().toString())),
                     () -> host + " has joined with another ring");
         }
     }

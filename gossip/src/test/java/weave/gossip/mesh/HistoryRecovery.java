@@ -121,7 +121,8 @@ final class HistoryRecovery {
     private void revokeAbsentMembers(HistoryHost hub) {
         if (network.administrators().contains(hub)) {
             absentMembers(hub).stream()
-                    .filter(it -> !it.isEphemeral())
+                    // An ephemeral host expires, but members without a ring would wait for that.
+.filter(it -> !it.isEphemeral() || !hub.hasRing())
                     .forEach(it -> commands.revoke(hub, it));
         }
     }

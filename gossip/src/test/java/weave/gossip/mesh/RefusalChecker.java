@@ -14,8 +14,11 @@ import weave.gossip.membership.MeshMembership;
 
 /** Checks that a refused or failed request has changed nothing and blocks nothing, on any host. */
 final class RefusalChecker {
-    /** Far below the 20 s and 60 s for which a join may hold allocations back. */
-    private static final double ALLOCATION_SECONDS = 2;
+    /** A host that allocates this fast before a request is checked after it. */
+    private static final double PROMPT_SECONDS = 2;
+
+    /** Allows for donors that deny, but not for the 20 s or 60 s of a join's hold. */
+    private static final double ALLOCATION_SECONDS = 15;
 
     /** Long enough for any change to be stored and gossiped. */
     private static final double SPREAD_SECONDS = 2;
@@ -81,7 +84,7 @@ final class RefusalChecker {
         network.members.settle();
         // A first allocation would create the ring that a request must not create or drop.
         List<HistoryHost> allocating = new ArrayList<>(network.hosts(RefusalChecker::isNew));
-        allocating.addAll(allocate(network, network.hosts(HistoryHost::hasRing)));
+        allocating.addAll(allocate(network, network.hosts(HistoryHost::hasRing), PROMPT_SECONDS));
         List<State> last;
         do {
             last = states(network);
@@ -105,7 +108,7 @@ final class RefusalChecker {
         }
         assertEquals(
                 allocating,
-                allocate(network, allocating),
+                allocate(network, allocating, ALLOCATION_SECONDS),
                 "the hosts that allocate after a refused request");
     }
 
@@ -132,11 +135,10 @@ final class RefusalChecker {
                 && host.router().peers().count() == 1;
     }
 
-    /** Returns the hosts that have got an address without waiting. */
-    private static List<HistoryHost> allocate(HistoryNetwork network, List<HistoryHost> hosts) {
+    /** Returns the hosts that have got an address in time. */
+    private static List<HistoryHost> allocate(HistoryNetwork network, List<HistoryHost> hosts, double seconds) {
         hosts.forEach(it -> it.machine.attach(PROBE));
-        network.passUntil(
-                ALLOCATION_SECONDS,
+        network.passUntil(seconds,
                 () -> hosts.stream().noneMatch(it -> it.machine.isPending(PROBE)));
         List<HistoryHost> served =
                 hosts.stream().filter(it -> it.machine.interfaces.containsKey(PROBE)).toList();

@@ -128,7 +128,7 @@ class MemberChangesIT {
         assertEquals(logBytes, one.metric("weave_membership_log_bytes"));
 
         two.start();
-        awaitStatus(two, "was ephemeral.*`weave join` here");
+        awaitStatus(two, "(?s)was ephemeral.*`weave join` here");
         join(two, token);
         lab.attached(two).awaitReaches(permanent, Host.SOON);
     }
