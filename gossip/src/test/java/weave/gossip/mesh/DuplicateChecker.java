@@ -35,7 +35,9 @@ final class DuplicateChecker {
 
     /** Sees every address that is about to be put on an interface. */
     void check(HistoryHost host, Cidr cidr) {
-        limitIf(host.isInNetwork && host.identity == null && host.directPeers.isEmpty(), "a host that knows no peers");
+        limitIf(
+                host.isInNetwork && host.identity == null && host.directPeers.isEmpty(),
+                "a host that knows no peers");
         network.count(
                 isPastLimit || !host.isInNetwork ? "configured without a promise" : "configured");
         network.guard(() ->

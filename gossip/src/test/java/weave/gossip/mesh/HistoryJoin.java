@@ -170,7 +170,8 @@ final class HistoryJoin {
                     () -> host + " has joined without the ring");
             // Earlier conflicts with other peers stay until these send their rings again.
             assertFalse(
-                    host.allocator().status().conflicts().stream().anyMatch(it -> it.peer().startsWith(issuer.name().toString())),
+                    host.allocator().status().conflicts().stream()
+                            .anyMatch(it -> it.peer().startsWith(issuer.name().toString())),
                     () -> host + " has joined with another ring");
         }
     }

@@ -122,7 +122,7 @@ final class HistoryRecovery {
         if (network.administrators().contains(hub)) {
             absentMembers(hub).stream()
                     // An ephemeral host expires, but members without a ring would wait for that.
-.filter(it -> !it.isEphemeral() || !hub.hasRing())
+                    .filter(it -> !it.isEphemeral() || !hub.hasRing())
                     .forEach(it -> commands.revoke(hub, it));
         }
     }

@@ -82,6 +82,7 @@ final class RefusalChecker {
     static Optional<RefusalChecker> beforeRequest(HistoryNetwork network) {
         network.hosts.forEach(it -> it.machine.cancelPending());
         network.members.settle();
+        boolean wasAtRest = isAtRest(network);
         // A first allocation would create the ring that a request must not create or drop.
         List<HistoryHost> allocating = new ArrayList<>(network.hosts(RefusalChecker::isNew));
         allocating.addAll(allocate(network, network.hosts(HistoryHost::hasRing), PROMPT_SECONDS));
@@ -90,7 +91,8 @@ final class RefusalChecker {
             last = states(network);
             network.pass(REST_SECONDS);
         } while (!last.equals(states(network)));
-        return Optional.of(new RefusalChecker(network, allocating)).filter(_ -> isAtRest(network));
+        return Optional.of(new RefusalChecker(network, allocating))
+                .filter(_ -> wasAtRest && isAtRest(network));
     }
 
     void checkAfterRefusal() {
@@ -136,10 +138,11 @@ final class RefusalChecker {
     }
 
     /** Returns the hosts that have got an address in time. */
-    private static List<HistoryHost> allocate(HistoryNetwork network, List<HistoryHost> hosts, double seconds) {
+    private static List<HistoryHost> allocate(
+            HistoryNetwork network, List<HistoryHost> hosts, double seconds) {
         hosts.forEach(it -> it.machine.attach(PROBE));
-        network.passUntil(seconds,
-                () -> hosts.stream().noneMatch(it -> it.machine.isPending(PROBE)));
+        network.passUntil(
+                seconds, () -> hosts.stream().noneMatch(it -> it.machine.isPending(PROBE)));
         List<HistoryHost> served =
                 hosts.stream().filter(it -> it.machine.interfaces.containsKey(PROBE)).toList();
         for (HistoryHost host : hosts) {
