@@ -40,11 +40,6 @@ public final class IpamRoutes {
             " is connected: it runs, or was started again. Run weave reset there, which hands its"
                     + " addresses over; a host that lost power counts as connected for a minute";
 
-    private static final String NEEDS_FORCE =
-            "this host is no administrator, and %s may only be stopped or cut off; run the command"
-                    + " on an administrator, or add --force if that host and its containers are"
-                    + " gone for good";
-
     /** Together 5 s. */
     private static final int LOOKS_FOR_THE_DEAD = 25;
 
@@ -233,7 +228,7 @@ public final class IpamRoutes {
                             : takeOver(peer.orElse(PeerName.NONE.toString()), shown);
             case ABSENT ->
                     removal.needsForce() && !request.flag("force")
-                            ? refusal(Response.CONFLICT, NEEDS_FORCE.formatted(shown))
+                            ? refusal(Response.CONFLICT, RemovalRules.needsForceFor(shown))
                             : takeOver(peer.orElseThrow(), shown);
         };
     }

@@ -32,6 +32,14 @@ record RemovalRules(Ipam ipam, Supplier<Optional<Membership>> membership, boolea
         }
     }
 
+    /** The refusal of a host that {@link #needsForce}. */
+    static String needsForceFor(String peer) {
+        return "this host is no administrator, and "
+                + peer
+                + " may only be stopped or cut off; run the command on an administrator, or add"
+                + " --force if that host and its containers are gone for good";
+    }
+
     boolean needsForce() {
         return isRestricted
                 && membership
