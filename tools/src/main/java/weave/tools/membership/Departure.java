@@ -7,22 +7,18 @@ import weave.gossip.membership.Membership;
 
 /** What a reset of this host means for its network. */
 public final class Departure {
-    private static final String LAST_ADMINISTRATOR =
-            "this host is the network's only administrator, and the reset deletes its key: the %s"
-                    + " could never invite or revoke a host again. Run `weave members promote HOST`"
-                    + " first; afterwards only `weave invite --new-network` helps";
-    private static final String UNANNOUNCED =
-            "no member has learned that this host leaves; unless it joins again, run `weave revoke"
-                    + " %s` on an administrator";
-
     private Departure() {}
 
     /** Present if the reset leaves other members without an administrator. */
     public static Optional<String> warning(Membership own) {
         long others = others(own);
         return Optional.of(
-                        LAST_ADMINISTRATOR.formatted(
-                                others == 1 ? "other member" : others + " other members"))
+                        "this host is the network's only administrator, and the reset deletes its"
+                                + " key: the "
+                                + (others == 1 ? "other member" : others + " other members")
+                                + " could never invite or revoke a host again. Run `weave members"
+                                + " promote HOST` first; afterwards only `weave invite"
+                                + " --new-network` helps")
                 .filter(_ -> others > 0 && isOnlyAdministrator(own));
     }
 
@@ -36,7 +32,10 @@ public final class Departure {
 
     /** The line for a departure that no member has taken. */
     public static String unannounced(Membership own) {
-        return UNANNOUNCED.formatted(own.identity().certificate().name());
+        return "no member has learned that this host leaves; unless it joins again, run `weave"
+                + " revoke "
+                + own.identity().certificate().name()
+                + "` on an administrator";
     }
 
     private static long others(Membership own) {
