@@ -36,6 +36,7 @@ class ThreadCreationTest {
                     // Shutdown hooks.
                     "Shutdown",
                     "CaptureCommand",
+                    "JoinProcedure",
                     "Pinger");
 
     @Test

@@ -57,6 +57,8 @@ final class HistoryRecovery {
         network.pass(AddressSteps.REPORT_SECONDS);
         network.duplicates.holders().forEach(this::removeDuplicate);
         restoreRange();
+        // A change of the range has dropped the rings.
+        network.administrators().stream().findFirst().ifPresent(this::revokeAbsentMembers);
         removeAbsentOwners();
         if (!isRingLostForGood()) {
             for (int round = 0; round < 3 && !allocateEverywhere(); round++) {
@@ -97,7 +99,11 @@ final class HistoryRecovery {
                             it.isInNetwork && it != hub && !it.router().isNeighbour(hub.name()));
             if (refused.isEmpty() && network.duplicates.isWhole()) {
                 revokeAbsentMembers(hub);
-                return;
+                // That can end an ephemeral host whose issuer's list was lost.
+                network.pass(MembershipChecker.REVOCATION_SECONDS);
+                if (network.duplicates.isWhole()) {
+                    return;
+                }
             }
             if (round == 2) {
                 // A member in the transition would take the replaced hosts in again.
