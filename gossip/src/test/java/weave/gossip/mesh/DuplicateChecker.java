@@ -62,6 +62,11 @@ final class DuplicateChecker {
         }
     }
 
+    /** The former issuer reclaims the host's ranges if it does not accept the new key. */
+    void replacingKey(HistoryHost host) {
+        limitIf(isRevokedEphemeral(host), "a revoked ephemeral host that joins again");
+    }
+
     /** A member in the transition also connects to a host that has not joined. */
     void connectionsChanged(HistoryHost host) {
         if (!host.isInNetwork && !host.router().membership().neighbours().isEmpty()) {

@@ -137,6 +137,7 @@ final class HistoryJoin {
         assertTrue(isStoredOnIssuer(), "the issuer has not stored the certificate");
         HostIdentity identity = accepted.get().identity().orElseThrow();
         assertEquals(token.terms().grant(), identity.certificate().grant());
+        network.duplicates.replacingKey(host);
         host.install(identity);
         host.departure = Optional.empty();
         CompletableFuture<Void> saved = host.daemon.ipam().completeJoin(ringIn(accepted.get()));
