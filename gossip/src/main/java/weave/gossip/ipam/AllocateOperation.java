@@ -178,7 +178,7 @@ final class AllocateOperation implements PendingOperation {
     }
 
     private String noRing() {
-        if (election.awaitsMembers()) {
+        if (estate.awaitsMembers()) {
             return "the network's address ring, which this host lacks: see weave check";
         }
         if (!estate.paxos().isElector()) {

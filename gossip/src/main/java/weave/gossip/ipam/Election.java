@@ -65,11 +65,6 @@ final class Election {
         resume();
     }
 
-    /** Whether this member waits for the network's ring, or to hear that there is none. */
-    boolean awaitsMembers() {
-        return estate.needsAllMembers() && !estate.gate().hasHeardMembers();
-    }
-
     /**
      * Whether no other ring can exist, arrive, or come of a vote that is under way. Only the
      * founder adopts a ring, because two issuers could adopt two at once.
@@ -196,6 +191,8 @@ final class Election {
      */
     private boolean isJoining() {
         return estate.gate().isJoining()
-                || (estate.needsAllMembers() ? awaitsMembers() : estate.recovery().isJoining());
+                || (estate.needsAllMembers()
+                        ? estate.awaitsMembers()
+                        : estate.recovery().isJoining());
     }
 }

@@ -234,6 +234,11 @@ final class Estate {
                 && (members.hasJoined() || recovery.mustHearAll());
     }
 
+    /** Whether this member waits for the network's ring, or to hear that there is none. */
+    boolean awaitsMembers() {
+        return needsAllMembers() && !gate.hasHeardMembers();
+    }
+
     /** Takes another ring; our space follows it. */
     void ring(Ring changed) {
         if (!changed.equals(ring)) {

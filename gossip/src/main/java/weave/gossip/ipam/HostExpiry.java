@@ -194,8 +194,7 @@ final class HostExpiry {
             return CompletableFuture.completedFuture(true);
         }
         Estate estate = ranges.get().estate();
-        boolean awaitsRing = estate.needsAllMembers() && !estate.gate().hasHeardMembers();
-        if (isStopped || awaitsRing || !isDue(host) || !isAbsent(host.name())) {
+        if (isStopped || estate.awaitsMembers() || !isDue(host) || !isAbsent(host.name())) {
             return CompletableFuture.completedFuture(false);
         }
         return ranges.get()

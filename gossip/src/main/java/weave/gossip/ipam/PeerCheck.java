@@ -103,9 +103,7 @@ final class PeerCheck {
 
     /** Whether this peer has no ring, and may not create one yet. */
     boolean awaitsRing() {
-        return estate.ring().isEmpty()
-                && (!estate.gate().mayVote()
-                        || (estate.needsAllMembers() && !estate.gate().hasHeardMembers()));
+        return estate.ring().isEmpty() && (!estate.gate().mayVote() || estate.awaitsMembers());
     }
 
     /** Notes a peer's ring. From an older router that is all the answer there will be. */

@@ -18,18 +18,15 @@ import weave.gossip.ipam.HostInventory;
 import weave.gossip.ipam.Ipam;
 import weave.gossip.ipam.IpamConfig;
 import weave.gossip.ipam.IpamInit;
-import weave.gossip.ipam.IpamMesh;
 import weave.gossip.ipam.IpamStore;
 import weave.gossip.ipam.QuietIpamLog;
 import weave.gossip.membership.Credential;
 import weave.gossip.membership.HostIdentity;
 import weave.gossip.membership.JoinToken;
-import weave.gossip.membership.Membership;
 import weave.gossip.membership.MembershipException;
 import weave.gossip.membership.SigningKey;
 import weave.gossip.testkit.InMemoryNetwork;
 import weave.gossip.testkit.VirtualLoop;
-import weave.gossip.topology.Peer;
 
 /** A {@link TestMember} with an allocator, which joins in the steps of {@code weave join}. */
 final class AllocatingMember {
@@ -156,7 +153,7 @@ final class AllocatingMember {
                         new IpamConfig(name(), nickname, RANGE, RANGE, init),
                         new HostInventory(Map.of(), isStateLost),
                         loop,
-                        new Reach(router()),
+                        new IpamHost.Reach(router(), false),
                         new Store(),
                         router()::registerChannel,
                         random,
@@ -174,33 +171,6 @@ final class AllocatingMember {
         public void save(Map<String, byte[]> values, Consumer<String> done) {
             state.putAll(values);
             loop.schedule(1_000_000, () -> done.accept(null));
-        }
-    }
-
-    private record Reach(MeshRouter router) implements IpamMesh {
-        @Override
-        public boolean isReachable(PeerName name) {
-            return router.peers().find(name).isPresent();
-        }
-
-        @Override
-        public List<PeerName> peers() {
-            return router.peers().all().stream().map(Peer::name).toList();
-        }
-
-        @Override
-        public int voters() {
-            return router.expectedPeerCount() + 1;
-        }
-
-        @Override
-        public List<String> missingPeers() {
-            return router.missingPeers();
-        }
-
-        @Override
-        public Optional<Membership> membership() {
-            return router.membership().current();
         }
     }
 }

@@ -162,7 +162,7 @@ final class IpamHost {
         ipam = null;
     }
 
-    private record Reach(MeshRouter router, boolean knowsIncarnations) implements IpamMesh {
+    record Reach(MeshRouter router, boolean knowsIncarnations) implements IpamMesh {
         @Override
         public boolean isReachable(PeerName name) {
             return router.peers().find(name).isPresent();

@@ -2,7 +2,6 @@ package weave.gossip.mesh;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -173,7 +172,7 @@ final class TestMember {
                         .after(departure);
         InetSocketAddress issuer =
                 new InetSocketAddress(token.addresses().getFirst(), MeshConfig.PORT_DEFAULT);
-        network.transport(peer.host).connect(peer.host, issuer, new Caller(handshake));
+        network.transport(peer.host).connect(peer.host, issuer, new JoinCaller(handshake));
         loop.runUntil(30, () -> handshake.outcome().isPresent());
         return handshake.outcome().orElse(new JoinOutcome.Failed("timeout"));
     }
@@ -197,44 +196,5 @@ final class TestMember {
         }
         change.run();
         return CompletableFuture.completedFuture(null);
-    }
-
-    private static final class Caller implements Transport.DialHandler, WireListener {
-        private final JoinHandshake handshake;
-        private Wire wire;
-
-        Caller(JoinHandshake handshake) {
-            this.handshake = handshake;
-        }
-
-        @Override
-        public void connected(Wire connected) {
-            wire = connected;
-            wire.start(this);
-            wire.write(handshake.start());
-        }
-
-        @Override
-        public void failed(String reason) {
-            handshake.endOfStream();
-        }
-
-        @Override
-        public void received(byte[] chunk) {
-            byte[] answer = handshake.receive(ByteBuffer.wrap(chunk));
-            if (handshake.outcome().isPresent()) {
-                wire.close();
-            } else if (answer.length > 0) {
-                wire.write(answer);
-            }
-        }
-
-        @Override
-        public void writable() {}
-
-        @Override
-        public void closed(String reason) {
-            handshake.endOfStream();
-        }
     }
 }

@@ -66,7 +66,7 @@ public record MemberFiles(IdentitySettings identity, String databasePrefix) {
                                 documents(),
                                 lastSeen(),
                                 Path.of(identity.file() + ".pending"),
-                                Path.of(identity.file() + ".peers"),
+                                identity.peersFile(),
                                 Path.of(databasePrefix + IdentitySettings.FILE)),
                         Stream.of(identity.file()).filter(it -> new IdentityFile(it).hasHeader()))
                 .flatMap(file -> Stream.of(file, Path.of(file + ".new")))

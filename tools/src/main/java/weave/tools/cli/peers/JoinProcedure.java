@@ -97,7 +97,8 @@ final class JoinProcedure {
                     "this host belongs to another network; to leave that, repeat the command with"
                             + " --replace");
         }
-        Optional<SigningKey> own = isOfNetwork ? ownKey() : Optional.empty();
+        Optional<SigningKey> own =
+                isOfNetwork ? ownIdentity().map(HostIdentity::key) : Optional.empty();
         Offer offer;
         try {
             offer = preview(own);
@@ -155,15 +156,12 @@ final class JoinProcedure {
         return progress;
     }
 
-    private Optional<SigningKey> ownKey() {
-        return JoinDaemonStart.identityIn(new IdentityFile(host.identityFile()))
-                .map(HostIdentity::key);
+    private Optional<HostIdentity> ownIdentity() {
+        return JoinDaemonStart.identityIn(new IdentityFile(host.identityFile()));
     }
 
     private List<String> ownGroups() {
-        return JoinDaemonStart.identityIn(new IdentityFile(host.identityFile()))
-                .map(it -> it.certificate().grant().groups())
-                .orElse(List.of());
+        return ownIdentity().map(it -> it.certificate().grant().groups()).orElse(List.of());
     }
 
     /** A policy that isolates containers by their host's group stops doing so. */

@@ -46,4 +46,9 @@ public final class IdentitySettings {
     public Optional<Path> flagsFile() {
         return flagsFile;
     }
+
+    /** The copy of a member's peers, beside its key. */
+    public Path peersFile() {
+        return Path.of(file() + ".peers");
+    }
 }

@@ -27,9 +27,6 @@ import weave.tools.support.FileTrouble;
 public final class PeerBackup {
     private static final Logger LOG = System.getLogger("weaved");
 
-    /** After the name of the identity file. */
-    private static final String SUFFIX = ".peers";
-
     private static final int LENGTH_MAX = 1 << 20;
     private static final String MEMBERS = PeersService.MEMBERS;
     private static final String TARGETS = "direct-peers";
@@ -50,7 +47,7 @@ public final class PeerBackup {
     public PeerBackup(IdentitySettings identity, StateStore store) {
         this.identity = identity;
         this.store = store;
-        this.file = Path.of(identity.file() + SUFFIX);
+        this.file = identity.peersFile();
         this.copy = identity.isInUse() ? read() : Map.of();
         if (lacks(MEMBERS)) {
             restore(MEMBERS);
