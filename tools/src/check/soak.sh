@@ -45,6 +45,7 @@ kernels-bpf-5.10-1   -                -                soak_kernel oldest --slic
 kernels-bpf-5.10-2   -                -                soak_kernel oldest --slice 2/2 --programs
 kernels-bpf-6.1-1    -                -                soak_kernel stable --slice 1/2 --programs
 kernels-bpf-6.1-2    -                -                soak_kernel stable --slice 2/2 --programs
+kernels-bpf-6.18     -                -                soak_kernel longterm --tests weave.kernel.*ProgramLoadTest
 kernels-bpf-latest-1 -                -                soak_kernel zero-copy --slice 1/2 --programs
 kernels-bpf-latest-2 -                -                soak_kernel zero-copy --slice 2/2 --programs
 nics-1               -                ZeroCopyI        soak_tagged soak&guest

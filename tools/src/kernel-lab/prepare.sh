@@ -10,6 +10,8 @@ KEPT_MODULES='arch crypto lib net drivers/net/*.ko* drivers/net/bonding drivers/
     fs/netfs fs/overlayfs drivers/net/ethernet/intel/igb drivers/dca drivers/i2c/algos drivers/pps'
 # A fixed build of the oldest supported kernel: later 5.10 builds have a more lenient BPF verifier.
 OLDEST_IMAGE=linux-image-5.10.0-30-amd64
+# Its verifier processes the most instructions for the endpoint programs.
+LONGTERM_IMAGE=linux-image-6.18.15+deb13-amd64
 # Programs that the lab has and the machine need not.
 LAB_PACKAGES=(openvswitch-switch nftables bpftool)
 
@@ -41,7 +43,7 @@ fetch_kernel_package() {
         process) use_debian amd64 bookworm ;;
         oldest) use_debian amd64 bullseye ;;
         backports) use_debian amd64 bookworm-backports ;;
-        zero-copy) use_debian amd64 trixie-backports ;;
+        longterm | zero-copy) use_debian amd64 trixie-backports ;;
     esac
     if [ "$suite" = process ]; then
         (cd "$folder" && debian_apt apt-get download user-mode-linux) || die "cannot download the kernel"
@@ -49,6 +51,8 @@ fetch_kernel_package() {
     fi
     if [ "$suite" = oldest ]; then
         name=$OLDEST_IMAGE
+    elif [ "$suite" = longterm ]; then
+        name=$LONGTERM_IMAGE
     else
         (cd "$folder" && debian_apt apt-get download linux-image-amd64) || die "cannot download the kernel"
         name=$(dpkg-deb -f "$folder"/linux-image-amd64_*.deb Depends | grep -oE 'linux-image-[0-9][^ ,]*')
