@@ -20,13 +20,15 @@ public record DomainStatus(Optional<String> unsupported, Map<Integer, Counts> co
      * @param untrustedQueries UDP queries and TCP connections to port 53 of other servers
      * @param lastUntrusted the latest of those servers
      * @param incompleteAnswers answers that were fragmented, masqueraded, on a TCP connection from
-     *     before the rules, or without room in the tables
+     *     before the rules, without a known query, or without room in the tables
      * @param evicted addresses that gave way to others before they had expired
+     * @param evictedStandby the same for the names that are kept for audited and later policies
      */
     public record Counts(
             long learned,
             long untrustedQueries,
             Optional<AddressPrefix> lastUntrusted,
             long incompleteAnswers,
-            long evicted) {}
+            long evicted,
+            long evictedStandby) {}
 }

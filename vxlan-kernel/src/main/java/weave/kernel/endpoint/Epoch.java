@@ -44,13 +44,19 @@ final class Epoch {
     /**
      * @param number that no table has entries of
      * @param ports whose subjects will be written
+     * @param reading see {@link DomainEpoch}
      */
-    Epoch(EndpointMaps maps, int number, PolicyTables tables, List<Integer> ports) {
+    Epoch(
+            EndpointMaps maps,
+            int number,
+            PolicyTables tables,
+            List<Integer> ports,
+            WatchedNames reading) {
         this.maps = maps;
         this.number = number;
         this.prefixes = List.copyOf(tables.groups().keySet());
         this.untranslated = tables.untranslated();
-        this.domains = new DomainEpoch(maps, number, tables.domains());
+        this.domains = new DomainEpoch(maps, number, tables.domains(), reading);
         this.rows = List.of(tables.rows(), domains.rows());
         this.ports = List.copyOf(ports);
         this.portPrefixes = portPrefixes(tables.ports());

@@ -7,9 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import weave.core.policy.AddressPrefix;
-import weave.core.policy.DomainTables;
 import weave.core.policy.PolicyTables;
 import weave.core.policy.PolicyTables.Sides;
 import weave.kernel.attach.ProgramAttacher;
@@ -64,6 +62,7 @@ public final class PolicyEnforcer implements AutoCloseable {
     private final Optional<FlowTable> flows;
     private final CurrentPrograms programs;
     private Resolvers resolvers = Resolvers.NONE;
+    private WatchedNames watched = WatchedNames.NONE;
     private int generation;
     private Epoch epoch;
 
@@ -92,7 +91,7 @@ public final class PolicyEnforcer implements AutoCloseable {
         this.flows =
                 maps.has(Table.FLOW_COUNTS) ? Optional.of(new FlowTable(maps)) : Optional.empty();
         this.generation = maps.inheritedGeneration();
-        this.epoch = new Epoch(maps, 0, PolicyTables.NONE, List.of());
+        this.epoch = new Epoch(maps, 0, PolicyTables.NONE, List.of(), WatchedNames.NONE);
         publishNextGeneration();
         this.programs = new CurrentPrograms(maps, () -> new LoadedPrograms(maps, host, offsets));
         this.attachments = attachments;
@@ -300,12 +299,17 @@ public final class PolicyEnforcer implements AutoCloseable {
     public synchronized void enforce(PolicyTables tables, Map<Integer, Sides> subjects) {
         before.ifPresent(Epoch::remove);
         before = Optional.empty();
-        if (tables.domains().isNeeded()) {
+        WatchedNames reading = watched.plusEnforced(tables.domains(), subjects);
+        boolean needsDomains = tables.domains().isNeeded() || !reading.ports().isEmpty();
+        if (needsDomains) {
             programs.addDomains();
-            programs.learning().ifPresent(learning -> prepare(learning, tables, subjects));
+            programs.learning()
+                    .ifPresent(one -> one.prepare(resolvers, subjects.keySet(), reading.ports()));
         }
         programs.replaceOutdated(attachments);
-        Epoch next = new Epoch(maps, epoch.number() + 1, tables, List.copyOf(subjects.keySet()));
+        Epoch next =
+                new Epoch(
+                        maps, epoch.number() + 1, tables, List.copyOf(subjects.keySet()), reading);
         try {
             next.write(tables.groups(), subjects);
         } catch (LinuxException full) {
@@ -315,23 +319,14 @@ public final class PolicyEnforcer implements AutoCloseable {
         before = Optional.of(epoch);
         epoch = next;
         publishNextGeneration();
-        if (!tables.domains().isNeeded()) {
+        if (!needsDomains) {
             programs.removeDomains(attachments);
         }
     }
 
-    private void prepare(
-            LearningTables learning, PolicyTables tables, Map<Integer, Sides> subjects) {
-        Set<Integer> sides =
-                tables.domains().grants().stream()
-                        .map(DomainTables.Grant::side)
-                        .collect(Collectors.toSet());
-        learning.trust(resolvers);
-        learning.removeVanished(subjects.keySet());
-        learning.open(
-                subjects.keySet().stream()
-                        .filter(port -> sides.contains(subjects.get(port).egress()))
-                        .collect(Collectors.toSet()));
+    /** Sets what the next {@link #enforce} has the ports record in addition. */
+    public synchronized void watch(WatchedNames names) {
+        watched = names;
     }
 
     private void publishNextGeneration() {
@@ -360,6 +355,11 @@ public final class PolicyEnforcer implements AutoCloseable {
     /** The names under which the container at a port has resolved an address, expired ones too. */
     public synchronized List<LearnedName> learnedNames(int port, AddressPrefix address) {
         return programs.learning().map(one -> one.names(port, address)).orElse(List.of());
+    }
+
+    /** The latest name of an address, whether or not a rule matches it. */
+    public synchronized Optional<LearnedName> latestName(int port, AddressPrefix address) {
+        return programs.learning().flatMap(one -> one.latest(port, address));
     }
 
     public synchronized DomainStatus domainStatus() {

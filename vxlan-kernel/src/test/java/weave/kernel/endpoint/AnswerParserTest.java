@@ -1,17 +1,13 @@
 package weave.kernel.endpoint;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static weave.kernel.endpoint.ResolvingPort.RESOLVER;
 
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -34,13 +30,15 @@ class AnswerParserTest {
                     "A.b.Example.org",
                     "example.org",
                     "x|y.example.org",
-                    "other.net");
+                    "other.net",
+                    "alias.example.net",
+                    "edge.other.net");
 
-    private static final Set<AddressPrefix> EXCLUDED =
-            ResolvingPort.compile("a.b:1").domains().excluded();
+    private static final int TYPE_DNAME = 39;
 
     private final Random random = new Random(Seed.next(AnswerParserTest.class));
     private final ResolvingPort client = new ResolvingPort();
+    private int aliased;
 
     @BeforeEach
     void allowNames() {
@@ -52,116 +50,71 @@ class AnswerParserTest {
         client.close();
     }
 
-    /** The addresses of a message up to its first fault. */
-    private static List<AddressPrefix> expected(byte[] message) {
-        List<AddressPrefix> found = new ArrayList<>();
-        ByteBuffer in = ByteBuffer.wrap(message);
-        try {
-            in.getShort();
-            int flags = in.getShort();
-            int questions = in.getShort();
-            int answers = in.getChar();
-            in.getInt();
-            if ((flags & 0xF80F) != 0x8000
-                    || questions != 1
-                    || !isAllowed(in)
-                    || (short) in.getInt() != 1) {
-                return found;
-            }
-            for (int i = 0; i < answers && skipName(in); i++) {
-                int typeAndClass = in.getInt();
-                in.getInt();
-                byte[] data = new byte[in.getChar()];
-                in.get(data);
-                if (typeAndClass == (data.length == 4 ? 0x1_0001 : 0x1C_0001)) {
-                    AddressPrefix.of(data)
-                            .filter(AnswerParserTest::isOutside)
-                            .ifPresent(found::add);
-                }
-            }
-        } catch (BufferUnderflowException truncated) {
-            return found;
-        }
-        return found;
-    }
-
-    private static boolean isOutside(AddressPrefix address) {
-        return EXCLUDED.stream().noneMatch(range -> range.contains(address));
-    }
-
-    private static boolean isAllowed(ByteBuffer in) {
-        List<String> labels = new ArrayList<>();
-        for (int length = in.get() & 0xFF; length != 0; length = in.get() & 0xFF) {
-            byte[] label = new byte[length];
-            in.get(label);
-            String text = new String(label, ISO_8859_1);
-            if (length > 63 || text.contains(".") || text.contains("\0")) {
-                return false;
-            }
-            labels.add(text.toLowerCase(Locale.ROOT));
-        }
-        String name = String.join(".", labels);
-        return name.length() <= 253
-                && (name.equals("api.example.com") || name.endsWith(".example.org"));
-    }
-
-    private static boolean skipName(ByteBuffer in) {
-        for (int length = in.get() & 0xFF; length != 0; length = in.get() & 0xFF) {
-            if (length > 63) {
-                in.get();
-                return length >= 0xC0;
-            }
-            in.get(new byte[length]);
-        }
-        return true;
-    }
-
     private byte[] bytes(int length) {
         byte[] bytes = new byte[length];
         random.nextBytes(bytes);
         return bytes;
     }
 
-    private byte[] record() {
-        byte[] owner =
-                random.nextBoolean()
-                        ? DnsMessages.toQuestion()
-                        : DnsMessages.name("edge.example.net");
-        return switch (random.nextInt(5)) {
-            case 0 ->
-                    DnsMessages.record(
-                            owner, random.nextInt(30), random.nextInt(), bytes(random.nextInt(20)));
-            case 1 -> DnsMessages.record(owner, DnsMessages.TYPE_AAAA, random.nextInt(), bytes(16));
-            default -> DnsMessages.record(owner, DnsMessages.TYPE_A, random.nextInt(), bytes(4));
-        };
+    private String anyName() {
+        return NAMES.get(random.nextInt(NAMES.size()));
+    }
+
+    /** Most records continue the chain from the question. */
+    private byte[] intactMessage(int id, int recordsMax) {
+        String last = anyName();
+        AnswerWriter writer = new AnswerWriter(random, id, last);
+        for (int i = random.nextInt(recordsMax); i > 0; i--) {
+            String owner = random.nextInt(5) > 0 ? last : anyName();
+            int ttl = random.nextInt();
+            switch (random.nextInt(8)) {
+                case 0 -> writer.other(owner, random.nextInt(30), ttl, bytes(random.nextInt(20)));
+                case 1 -> writer.other(owner, DnsMessages.TYPE_AAAA, ttl, bytes(16));
+                case 2 -> writer.named(owner, TYPE_DNAME, ttl, anyName());
+                case 3, 4 -> {
+                    last = anyName();
+                    writer.alias(owner, ttl, last);
+                }
+                default -> writer.other(owner, DnsMessages.TYPE_A, ttl, bytes(4));
+            }
+        }
+        return writer.message();
     }
 
     /** Half of them are damaged, but not in their ID. */
     private byte[] message(int id, int recordsMax) {
-        List<byte[]> records =
-                Stream.generate(this::record).limit(random.nextInt(recordsMax)).toList();
-        byte[] message =
-                DnsMessages.message(
-                        id, DnsMessages.ANSWER, NAMES.get(random.nextInt(NAMES.size())), records);
+        byte[] message = intactMessage(id, recordsMax);
         if (random.nextBoolean()) {
             return message;
         }
         for (int i = random.nextInt(3); i > 0; i--) {
-            message[random.nextInt(2, message.length)] = (byte) random.nextInt();
+            message[random.nextInt(2, message.length)] =
+                    (byte) (random.nextInt(4) == 0 ? 0xC0 : random.nextInt());
         }
         return random.nextBoolean()
                 ? message
                 : Arrays.copyOf(message, random.nextInt(message.length + 20));
     }
 
-    private void assertLearned(long before, List<AddressPrefix> addresses, byte[] input) {
+    private void assertLearned(DomainStatus.Counts before, List<byte[]> messages, byte[] input) {
         Supplier<String> hex = () -> HexFormat.of().formatHex(input);
-        assertEquals(addresses.size(), client.counts().learned() - before, hex);
-        for (AddressPrefix address : addresses) {
+        List<AnswerModel> models = messages.stream().map(AnswerModel::new).toList();
+        List<AddressPrefix> allowed = models.stream().flatMap(one -> one.allowed.stream()).toList();
+        DomainStatus.Counts after = client.counts();
+        assertEquals(allowed.size(), after.learned() - before.learned(), hex);
+        assertEquals(
+                models.stream().mapToInt(one -> one.incomplete).sum(),
+                after.incompleteAnswers() - before.incompleteAnswers(),
+                hex);
+        for (AddressPrefix address : Set.copyOf(allowed)) {
             assertEquals(
                     !ResolvingPort.DENIED_RANGE.contains(address),
                     client.connects(address, 443),
                     hex);
+        }
+        for (AnswerModel model : models) {
+            model.others.forEach(address -> assertFalse(client.connects(address, 443), hex));
+            aliased += model.aliased;
         }
     }
 
@@ -169,23 +122,24 @@ class AnswerParserTest {
     void shouldLearnWhatTheModelDoesWhenDatagramsAreGeneratedAndDamaged() {
         for (int round = Seed.rounds(10_000); round > 0; round--) {
             byte[] message = message(client.ask(RESOLVER, "a"), 8);
-            long before = client.counts().learned();
-
+            DomainStatus.Counts before = client.counts();
             client.receive(RESOLVER, message);
-
-            assertLearned(before, expected(message), message);
+            assertLearned(before, List.of(message), message);
         }
-        assertTrue(client.counts().learned() > Seed.rounds(1000));
+        assertTrue(aliased > Seed.rounds(200), aliased + " addresses of aliases");
     }
 
     @Test
     void shouldLearnWhatTheModelDoesWhenAStreamIsSplitRepeatedAndReordered() {
         for (int round = Seed.rounds(300); round > 0; round--) {
-            List<byte[]> messages = Stream.generate(() -> message(0, 200)).limit(4).toList();
+            List<byte[]> messages =
+                    Stream.generate(() -> message(0, random.nextBoolean() ? 12 : 200))
+                            .limit(4)
+                            .toList();
             byte[] stream =
                     Packets.joined(
                             messages.stream().map(DnsMessages::framed).toArray(byte[][]::new));
-            long before = client.counts().learned();
+            DomainStatus.Counts before = client.counts();
             int first = random.nextBoolean() ? random.nextInt() : -random.nextInt(3000);
             client.connectToResolver(first);
 
@@ -202,12 +156,8 @@ class AnswerParserTest {
                 read = from <= read ? Math.max(read, to) : read;
             }
 
-            assertLearned(
-                    before,
-                    messages.stream().flatMap(one -> expected(one).stream()).toList(),
-                    stream);
+            assertLearned(before, messages, stream);
         }
-        assertEquals(0, client.counts().incompleteAnswers());
-        assertTrue(client.counts().learned() > Seed.rounds(1000));
+        assertTrue(aliased > Seed.rounds(100), aliased + " addresses of aliases");
     }
 }

@@ -123,7 +123,7 @@ class ConnectionAllocatorTest {
         assertFalse(port.send(ip(OWN, HOG, UDP, udp(7, 7))).mayBypass(), "the bridged exchange");
         TablePressure pressure = port.enforcer.pressure();
         assertTrue(pressure.evictedFinished() > SIZE, pressure.toString());
-        assertEquals(new TablePressure(pressure.evictedFinished(), 0, 0, 0), pressure);
+        assertEquals(new TablePressure(pressure.evictedFinished(), 0, 0, 0, 0, 0), pressure);
     }
 
     @Test

@@ -150,7 +150,7 @@ class DomainRulesTest {
         client.receive(RESOLVER, DnsMessages.answer(id, API, 30, List.of(ONE)));
 
         assertFalse(client.connects(ONE, 443));
-        assertEquals(new DomainStatus.Counts(0, 1, Optional.of(other), 0, 0), client.counts());
+        assertEquals(new DomainStatus.Counts(0, 1, Optional.of(other), 2, 0, 0), client.counts());
     }
 
     @Test
@@ -172,16 +172,18 @@ class DomainRulesTest {
         client.resolve(API, 1, TWO);
         int left = client.port.enforcer.learnedNames(TestPort.INDEX, ONE).getFirst().secondsLeft();
         assertTrue(left > 30 && left <= 10 + ResolvingPort.GRACE_SECONDS + 4, "" + left);
-        client.age(Table.DNS_LEARNED, 30);
+        client.ageAddresses(30);
         assertTrue(client.connects(ONE, 443));
 
-        client.age(Table.DNS_LEARNED, 45);
+        client.ageAddresses(45);
 
         assertFalse(client.connects(ONE, 443));
         assertTrue(client.connects(TWO, 443));
         assertEquals(
-                List.of(new LearnedName(API, 0)),
-                client.port.enforcer.learnedNames(TestPort.INDEX, ONE));
+                List.of(true),
+                client.port.enforcer.learnedNames(TestPort.INDEX, ONE).stream()
+                        .map(LearnedName::isExpired)
+                        .toList());
     }
 
     @Test
@@ -220,7 +222,7 @@ class DomainRulesTest {
         client.resolve("gone.example.org", 1, TWO);
         assertTrue(client.sends(ONE, 50_000, 80, Packets.SYN));
         assertTrue(client.sends(TWO, 50_000, 80, Packets.SYN));
-        client.age(Table.DNS_LEARNED, 100);
+        client.ageAddresses(100);
 
         client.allow("kept.example.org:80");
 
@@ -355,7 +357,7 @@ class DomainRulesTest {
 
         new LearningTables(client.port.enforcer.maps()).remove(TestPort.INDEX);
 
-        for (Table table : EnumSet.range(Table.DNS_PORTS, Table.DNS_STREAMS)) {
+        for (Table table : EnumSet.range(Table.DNS_PORTS, Table.DNS_STANDBY)) {
             assertEquals(0, client.entries(table), table.name());
         }
     }

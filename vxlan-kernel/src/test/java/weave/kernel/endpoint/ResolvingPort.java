@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.core.policy.AddressPrefix;
 import weave.core.policy.AddressRanges;
 import weave.core.policy.ClusterRule;
@@ -46,6 +48,8 @@ final class ResolvingPort implements AutoCloseable {
 
     private static final Workload WORKLOAD =
             new Workload("default", "client", Map.of(), List.of(CLIENT, CLIENT_V6), List.of());
+
+    private static final Set<AddressPrefix> EXCLUDED = compile("a.b:1").domains().excluded();
 
     final TestPort port = new TestPort(TestRuns.open());
     private int nextPort = 1024;
@@ -93,6 +97,19 @@ final class ResolvingPort implements AutoCloseable {
         port.enforcer.enforce(tables, Map.of(TestPort.INDEX, tables.containers().get(WORKLOAD)));
     }
 
+    /** Whether a name may allow an address. */
+    static boolean isOutside(AddressPrefix address) {
+        return EXCLUDED.stream().noneMatch(range -> range.contains(address));
+    }
+
+    /** Sets the patterns of audited policies, for the next {@link #allow}. */
+    void watch(String... patterns) {
+        port.enforcer.watch(
+                new WatchedNames(
+                        Set.of(TestPort.INDEX),
+                        Stream.of(patterns).map(DomainPattern::of).collect(Collectors.toSet())));
+    }
+
     private static AddressPrefix clientFor(AddressPrefix other) {
         return other.isIpv4() ? CLIENT : CLIENT_V6;
     }
@@ -138,6 +155,20 @@ final class ResolvingPort implements AutoCloseable {
         return port.receive(Arrays.copyOf(frame, Math.max(60, frame.length))).passed();
     }
 
+    /** Delivers a message on a new TCP connection, in segments of this length. */
+    void receiveOverTcp(byte[] message, int segmentLength) {
+        byte[] stream = DnsMessages.framed(message);
+        connectToResolver(0);
+        for (int at = 0; at < stream.length; at += segmentLength) {
+            assertTrue(
+                    segment(
+                            Packets.ACK,
+                            at,
+                            Arrays.copyOfRange(
+                                    stream, at, Math.min(stream.length, at + segmentLength))));
+        }
+    }
+
     /** Whether a new connection is allowed. */
     boolean connects(AddressPrefix server, int serverPort) {
         nextPort = nextPort % 30_000 + 1;
@@ -161,6 +192,11 @@ final class ResolvingPort implements AutoCloseable {
             expires.set(entry, Math.max(0, expires.get(entry) - Clock.ticks(seconds)));
             map.update(key, entry);
         });
+    }
+
+    void ageAddresses(int seconds) {
+        List.of(Table.DNS_LEARNED, Table.DNS_STANDBY, Table.DNS_RECENT)
+                .forEach(table -> age(table, seconds));
     }
 
     int entries(Table table) {

@@ -404,4 +404,57 @@ class ServiceTranslatorTest {
         port.enforcer.renewLease(60);
         assertEquals(first.address(), destination(call(TCP, 1002, SYN)));
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLeaveADatagramToKubeProxyWhenALaterFragmentOvertakesTheFirst(boolean isOpen) {
+        serve(true, first);
+        if (isOpen) {
+            assertEquals(first.address(), destination(call(UDP, 1000, 0)));
+        }
+        byte[] head = fragment(own, service, UDP, 7, 0x2000, udp(1000, SERVICE_PORT));
+
+        for (byte[] frame : List.of(later(own, service), head, later(own, service))) {
+            TestPort.Result sent = port.send(frame);
+            assertArrayEquals(frame, sent.frame());
+            assertTrue(sent.passed() && !sent.mayBypass());
+        }
+
+        assertEquals(service, destination(call(UDP, 1000, 0)));
+        assertEquals(first.address(), destination(call(UDP, 1001, 0)));
+    }
+
+    @Test
+    void shouldLoseNoQueryWhenManySocketsCallTwoServicesWithOneBackend() {
+        serve(true, first);
+
+        for (int from = 32_768; from < 52_768; from++) {
+            for (AddressPrefix to : List.of(service, otherService)) {
+                TestPort.Result sent = port.send(request(UDP, from, to, SERVICE_PORT, 0));
+                if (destination(sent).equals(first.address())) {
+                    byte[] received =
+                            port.receive(reply(UDP, first.address(), 80, sourcePort(sent))).frame();
+                    int portsEnd = Checksums.transportOffset(received) + Integer.BYTES;
+                    assertArrayEquals(
+                            Arrays.copyOf(reply(UDP, to, SERVICE_PORT, from), portsEnd),
+                            Arrays.copyOf(received, portsEnd));
+                }
+            }
+        }
+
+        assertEquals(0, port.enforcer.pressure().collided());
+    }
+
+    @Test
+    void shouldLeaveAQueryToKubeProxyWhenNoSourcePortIsFree() {
+        serve(true, first);
+        for (int from = 1024; from <= 65_535; from++) {
+            port.send(request(UDP, from, first.address(), 80, 0));
+        }
+
+        TestPort.Result sent = call(UDP, 2000, 0);
+
+        assertArrayEquals(request(UDP, 2000, service, SERVICE_PORT, 0), sent.frame());
+        assertTrue(sent.passed() && !sent.mayBypass());
+    }
 }

@@ -27,9 +27,9 @@ public final class Clock {
         return (int) (System.nanoTime() >> SHIFT);
     }
 
-    /** The seconds until a tick begins, rounded up; 0 if it has. */
+    /** The seconds until a tick begins, rounded up; negative for an earlier one. */
     public static int secondsUntil(long tick) {
-        long nanos = Math.max(0, (tick << SHIFT) - System.nanoTime());
+        long nanos = (tick << SHIFT) - System.nanoTime();
         return (int) Math.ceilDiv(nanos, TimeUnit.SECONDS.toNanos(1));
     }
 

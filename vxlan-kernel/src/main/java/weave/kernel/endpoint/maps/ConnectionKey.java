@@ -50,5 +50,8 @@ public final class ConnectionKey {
     /** A neighbour solicitation to the container; only the other address is set. */
     public static final int SOLICITATION = 5;
 
+    /** A fragmented packet from the container, whose first fragment has not come yet. */
+    public static final int EARLY_FRAGMENTS = 6;
+
     private ConnectionKey() {}
 }

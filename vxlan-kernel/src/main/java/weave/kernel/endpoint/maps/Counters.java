@@ -42,7 +42,7 @@ public final class Counters {
         private DropCount() {}
     }
 
-    /** What a full connection table has caused. */
+    /** What a lack of room in a table has caused. */
     public static final class Pressure {
         static final Struct LAYOUT = new Struct();
 
@@ -50,6 +50,10 @@ public final class Counters {
         public static final Field EVICTED_PENDING = LAYOUT.u64();
         public static final Field UNTRACKED = LAYOUT.u64();
         public static final Field REFUSED = LAYOUT.u64();
+        public static final Field COLLIDED = LAYOUT.u64();
+
+        /** All packets that {@link Table#DROPS} has counted, which may have evicted their kind. */
+        public static final Field BLOCKED = LAYOUT.u64();
 
         private Pressure() {}
     }
@@ -109,7 +113,9 @@ public final class Counters {
                 Pressure.EVICTED_FINISHED.get(all),
                 Pressure.EVICTED_PENDING.get(all),
                 Pressure.UNTRACKED.get(all),
-                Pressure.REFUSED.get(all));
+                Pressure.REFUSED.get(all),
+                Pressure.COLLIDED.get(all),
+                Pressure.BLOCKED.get(all));
     }
 
     public static PathTraffic traffic(BpfMap map) {

@@ -1,10 +1,8 @@
 package weave.kernel.endpoint.maps;
 
 import static weave.linux.bpf.NetworkOrder.network16;
-import static weave.linux.bpf.Register.R7;
 
 import weave.linux.bpf.Field;
-import weave.linux.bpf.Location;
 import weave.linux.bpf.Struct;
 
 /** The keys and values of the maps for domain names. */
@@ -19,6 +17,9 @@ public final class DomainLayouts {
 
     /** In place of a side, with a pattern's id as the group: the row's value is its class. */
     public static final int PATTERNS = -2;
+
+    /** In place of a side, with a port's index as the group: the port reads DNS answers. */
+    public static final int READING_PORTS = -3;
 
     private DomainLayouts() {}
 
@@ -50,17 +51,26 @@ public final class DomainLayouts {
         /** In ticks of {@link Clock}. */
         public static final Field EXPIRES = LAYOUT.u32();
 
+        /** The bit of {@link #EXPIRES} that marks an unanswered query or an open stream. */
+        public static final int PENDING = 1;
+
         private RingEntry() {}
     }
 
-    /** An address, under the latest name that matched one pattern. */
+    /**
+     * An address, under the latest name that matched one pattern. On standby, each name has its own
+     * entry, and one that has never been valid for new connections expires at 0.
+     */
     public static final class Learned {
         /** An address has an entry for each of up to this many patterns. */
         public static final int WAYS = 8;
 
         public static final Struct LAYOUT = new Struct();
         static final Field ENTRY = LAYOUT.bytes(RingEntry.LAYOUT.size());
+
+        /** The pattern's id; on standby, a hash of the name. */
         public static final Field PATTERN = LAYOUT.u32();
+
         public static final Field NAME = LAYOUT.bytes(NameKey.LAYOUT.size());
 
         private Learned() {}
@@ -151,58 +161,15 @@ public final class DomainLayouts {
         public static final Field LABEL_LEFT = LAYOUT.u32();
         public static final Field RECORDS_LEFT = LAYOUT.u32();
 
-        /** Where the question's name begins in its key, which is filled from the end. */
+        /** Where the name that is being read begins in its buffer, which is filled from the end. */
         public static final Field NAME_START = LAYOUT.u32();
 
         public static final Field GRACE_TICKS = LAYOUT.u32();
         public static final Field TTL_TICKS = LAYOUT.u32();
 
-        /** The value for the answer's addresses. It ends with the name. */
+        /** The value for {@link Table#DNS_RECENT}. */
         public static final Field LEARNED = LAYOUT.bytes(Learned.LAYOUT.size());
 
         private Stream() {}
-    }
-
-    /** A CPU's memory for one packet, as the stack is too small. */
-    public static final class Scratch {
-        static final Struct LAYOUT = new Struct();
-
-        /** The container and its resolver, as the key of a stream. */
-        public static final Field FLOW = LAYOUT.bytes(RingKey.LAYOUT.size());
-
-        public static final Field KEY = LAYOUT.bytes(RingKey.LAYOUT.size());
-        public static final Field SLOT_KEY = LAYOUT.bytes(SlotKey.LAYOUT.size());
-        public static final Field GROUP_KEY = LAYOUT.bytes(PolicyLayouts.GroupKey.LAYOUT.size());
-        public static final Field ROW_KEY = LAYOUT.bytes(PolicyLayouts.RowKey.LAYOUT.size());
-        public static final Field SIDE = LAYOUT.u32();
-        public static final Field EPOCH = LAYOUT.u32();
-        public static final Field NOW = LAYOUT.u32();
-
-        /** The next byte of the frame to read, and the end of its payload. */
-        public static final Field OFFSET = LAYOUT.u32();
-
-        public static final Field END = LAYOUT.u32();
-
-        /** The length of each UDP payload in the frame, which GRO may have merged; 0 for TCP. */
-        public static final Field DATAGRAM_LENGTH = LAYOUT.u32();
-
-        /** The sequence number behind a TCP segment. */
-        public static final Field NEXT_SEQUENCE = LAYOUT.u32();
-
-        public static final Field STREAM = LAYOUT.bytes(Stream.LAYOUT.size());
-
-        /** Never written: pads a name that is moved to the start of its key. */
-        static final Field ZEROS = LAYOUT.bytes(NameKey.TEXT.size());
-
-        private Scratch() {}
-
-        /** A field of the scratch memory, to which R7 points in the DNS stages. */
-        public static Location of(Field field) {
-            return field.at(R7);
-        }
-
-        public static Location ofStream(Field field) {
-            return of(STREAM).get(field);
-        }
     }
 }

@@ -22,6 +22,9 @@ public final class EndpointMaps implements AutoCloseable {
     /** What containers have learned from DNS; adopted together or not at all. */
     private static final Set<Table> LEARNED = EnumSet.range(Table.DNS_PORTS, Table.DNS_STREAMS);
 
+    /** Likewise. Earlier releases lack these. */
+    private static final Set<Table> STANDBY = EnumSet.range(Table.DNS_SB_PORTS, Table.DNS_RECENT);
+
     private static final Set<Table> DOMAINS = EnumSet.range(Table.DNS_PORTS, Table.DNS_SCRATCH);
 
     private static final Set<Table> WITHOUT_POLICY = EnumSet.range(Table.STATE, Table.TRAFFIC);
@@ -56,6 +59,9 @@ public final class EndpointMaps implements AutoCloseable {
             }
             opened.openFlowTable(hasPolicy, countsFlows);
             if (hasPolicy && opened.maps.keySet().containsAll(LEARNED)) {
+                if (!opened.maps.keySet().containsAll(STANDBY)) {
+                    STANDBY.forEach(opened::discard);
+                }
                 opened.openDomains();
             } else {
                 opened.discardDomains();
@@ -115,6 +121,7 @@ public final class EndpointMaps implements AutoCloseable {
         adoptable.addAll(CONNECTION_TABLE);
         adoptable.addAll(FLOW_TABLE);
         adoptable.addAll(LEARNED);
+        adoptable.addAll(STANDBY);
         for (Table table : adoptable) {
             if (table.matches(map.description()) && maps.putIfAbsent(table, map) == null) {
                 return;

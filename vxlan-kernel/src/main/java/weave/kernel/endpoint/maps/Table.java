@@ -86,6 +86,33 @@ public enum Table {
             1 << 18),
     DNS_STREAMS(
             BPF_MAP_TYPE_HASH, DomainLayouts.RingKey.LAYOUT, DomainLayouts.Stream.LAYOUT, 1 << 16),
+    /** The cursors and counters for {@link #DNS_STANDBY}. */
+    DNS_SB_PORTS(BPF_MAP_TYPE_HASH, Scalar.LAYOUT, DomainLayouts.PortState.LAYOUT, 16_384),
+    DNS_SB_RINGS(
+            BPF_MAP_TYPE_HASH, DomainLayouts.SlotKey.LAYOUT, DomainLayouts.RingKey.LAYOUT, 1 << 17),
+    /** Addresses under each name that matches any pattern, for policies that may follow. */
+    DNS_STANDBY(
+            BPF_MAP_TYPE_HASH, DomainLayouts.RingKey.LAYOUT, DomainLayouts.Learned.LAYOUT, 1 << 17),
+    /** Unanswered queries that have lost their slot. */
+    DNS_OVERDUE(
+            BPF_MAP_TYPE_LRU_HASH,
+            DomainLayouts.RingKey.LAYOUT,
+            DomainLayouts.RingEntry.LAYOUT,
+            1 << 15),
+    /** Open streams that have lost their slot. */
+    DNS_DORMANT(
+            BPF_MAP_TYPE_LRU_HASH,
+            DomainLayouts.RingKey.LAYOUT,
+            DomainLayouts.Stream.LAYOUT,
+            1 << 12),
+    /** The parser's memory for each stream whose last segment ended inside an answer. */
+    DNS_PARTIAL(BPF_MAP_TYPE_HASH, DomainLayouts.RingKey.LAYOUT, Scratch.LAYOUT, 1 << 12),
+    /** The latest name of each address, for reports. It decides no verdict. */
+    DNS_RECENT(
+            BPF_MAP_TYPE_LRU_HASH,
+            DomainLayouts.RingKey.LAYOUT,
+            DomainLayouts.Learned.LAYOUT,
+            1 << 14),
     DNS_SERVERS(BPF_MAP_TYPE_HASH, DomainLayouts.Server.KEY, DomainLayouts.Server.LAYOUT, 8192),
     DNS_EXCLUDED(BPF_MAP_TYPE_LPM_TRIE, GroupKey.LAYOUT, Scalar.LAYOUT, 1 << 20),
 
@@ -100,7 +127,7 @@ public enum Table {
             DomainLayouts.NameKey.LAYOUT,
             DomainLayouts.PatternMatch.LAYOUT,
             1 << 16),
-    DNS_SCRATCH(BPF_MAP_TYPE_PERCPU_ARRAY, Scalar.LAYOUT, DomainLayouts.Scratch.LAYOUT, 1),
+    DNS_SCRATCH(BPF_MAP_TYPE_PERCPU_ARRAY, Scalar.LAYOUT, Scratch.LAYOUT, 1),
 
     /** Only adopted, never created. */
     FLOWS(BPF_MAP_TYPE_LRU_HASH, ConnectionKey.LAYOUT, LegacyFlow.LAYOUT, 1 << 18);
@@ -115,6 +142,10 @@ public enum Table {
         this.keyLength = key.size();
         this.valueLength = value.size();
         this.entries = entries;
+    }
+
+    public int capacity() {
+        return entries;
     }
 
     public String mapName() {

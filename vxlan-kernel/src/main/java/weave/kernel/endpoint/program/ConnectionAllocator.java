@@ -228,6 +228,8 @@ final class ConnectionAllocator {
         pipeline.mergeStates(score);
         pipeline.mergeStates(limit);
         pipeline.mergeStates(victim);
+        pipeline.mergeStates(account);
+        pipeline.clearFreeStack();
     }
 
     private void jumpIfWithinLimit(Label within) {

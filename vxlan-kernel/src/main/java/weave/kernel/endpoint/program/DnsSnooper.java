@@ -1,8 +1,10 @@
 package weave.kernel.endpoint.program;
 
+import static weave.linux.bpf.BpfConstants.BPF_ANY;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_loop;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.GREATER;
+import static weave.linux.bpf.Condition.LESS;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Condition.SIGNED_LESS;
 import static weave.linux.bpf.Register.R0;
@@ -15,6 +17,7 @@ import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R8;
 import static weave.linux.bpf.Register.R9;
 
+import java.util.List;
 import weave.core.frame.Ethernet;
 import weave.core.frame.Ipv4;
 import weave.core.frame.Ipv6;
@@ -27,11 +30,12 @@ import weave.kernel.endpoint.maps.DomainLayouts;
 import weave.kernel.endpoint.maps.DomainLayouts.PortState;
 import weave.kernel.endpoint.maps.DomainLayouts.RingEntry;
 import weave.kernel.endpoint.maps.DomainLayouts.RingKey;
-import weave.kernel.endpoint.maps.DomainLayouts.Scratch;
 import weave.kernel.endpoint.maps.DomainLayouts.Server;
 import weave.kernel.endpoint.maps.DomainLayouts.Stream;
+import weave.kernel.endpoint.maps.PolicyLayouts.RowKey;
 import weave.kernel.endpoint.maps.PolicyLayouts.State;
 import weave.kernel.endpoint.maps.PolicyLayouts.Subject;
+import weave.kernel.endpoint.maps.Scratch;
 import weave.kernel.endpoint.maps.Table;
 import weave.kernel.endpoint.maps.Translation;
 import weave.linux.bpf.BpfAssembler;
@@ -41,9 +45,10 @@ import weave.linux.bpf.SkBuff;
 import weave.linux.bpf.StackAllocator;
 
 /**
- * The stage for accepted DNS packets of containers that have rules with domain names. It records
- * their queries to trusted resolvers, and has the {@link AnswerParser} read the answers before they
- * are delivered. R7 points to the {@link Scratch}, and R8 to the {@link PortState}.
+ * The stage for accepted DNS packets of containers that have rules with domain names, or audited
+ * egress rules. It records their queries to trusted resolvers, and has the {@link AnswerParser}
+ * read the answers before they are delivered. R7 points to the {@link Scratch}, and R8 to the
+ * {@link PortState}.
  *
  * <p>A TCP stream is read from its first byte and in order. A container controls where segments
  * begin, and could otherwise pass off a TXT record's data as an answer.
@@ -54,10 +59,13 @@ final class DnsSnooper {
 
     private static final int DATAGRAM_LENGTH_MAX = 0xFFFF;
 
-    /** More than the bytes of any frame; the parser stops at the last one. */
+    /** More than any frame needs, unless its compression pointers are made to waste time. */
     private static final int STEPS_MAX = 1 << 20;
 
     private static final int SYN = 0x02;
+
+    /** As {@link RingEntry#EXPIRES}: pending until the container closes it. */
+    private static final int OPEN_STREAM = -1;
 
     private final Pipeline pipeline;
     private final BpfAssembler asm;
@@ -143,27 +151,89 @@ final class DnsSnooper {
 
     private void recordQuery() {
         Label first = new Label("query or SYN");
+        Label syn = new Label("SYN to a resolver");
         Label untrusted = new Label("resolver is not trusted");
         Label tcp = new Label("DNS over TCP");
         Location query = stream.get(Stream.ENTRY);
         pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.UDP, first);
-        pipeline.jumpIf(pipeline.opens, EQUAL, 0, done);
+        pipeline.jumpIf(pipeline.opens, NOT_EQUAL, 0, syn);
+        pipeline.jumpIfClear(pipeline.stateFlags, Connection.FIN | Connection.RST, done);
+        pipeline.lookUp(Table.DNS_STREAMS, flow, done);
+        ContainerRing.settle(pipeline);
+        asm.jump(done).label(syn);
         // The sequence numbers of an earlier connection from this port no longer apply.
-        pipeline.delete(Table.DNS_STREAMS, flow);
+        forgetStream();
         asm.label(first);
-        DomainCheck.requireNames(pipeline, done);
+        requireReadingPort();
         pipeline.lookUp(Table.DNS_SERVERS, flow.get(RingKey.ADDRESS), untrusted);
         pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.TCP, tcp);
         asm.load(R2, pipeline.transportOffset).add(R2, Udp.HEADER_LENGTH);
         pipeline.loadBytes(flow.get(RingKey.NUMBER), done);
-        asm.load(R1, pipeline.now).add32(R1, QUERY_TIMEOUT).store(query.get(RingEntry.EXPIRES), R1);
+        asm.load(R1, pipeline.now)
+                .add32(R1, QUERY_TIMEOUT)
+                .or(R1, RingEntry.PENDING)
+                .store(query.get(RingEntry.EXPIRES), R1);
         ContainerRing.QUERIES.store(pipeline, flow, query, incomplete);
         asm.jump(done).label(tcp);
         pipeline.clear(stream);
+        asm.store(query.get(RingEntry.EXPIRES), OPEN_STREAM);
         ContainerRing.STREAMS.store(pipeline, flow, stream, incomplete);
         asm.jump(done).label(untrusted);
         pipeline.copy(PortState.LAST_UNTRUSTED.at(R8), flow.get(RingKey.ADDRESS));
         ContainerRing.count(pipeline, PortState.UNTRUSTED);
+        // A successor adopts the maps that this program refers to.
+        for (Table table : List.of(Table.DNS_SB_PORTS, Table.DNS_SB_RINGS, Table.DNS_RECENT)) {
+            asm.loadMap(R1, pipeline.maps.of(table));
+        }
+    }
+
+    private void forgetStream() {
+        for (Table table : List.of(Table.DNS_STREAMS, Table.DNS_DORMANT, Table.DNS_PARTIAL)) {
+            pipeline.delete(table, flow);
+        }
+    }
+
+    /** A port keeps its state after its rules have gone. */
+    private void requireReadingPort() {
+        Location row = Scratch.of(Scratch.ROW_KEY);
+        pipeline.copy(row.get(RowKey.EPOCH), pipeline.state.get(State.EPOCH));
+        pipeline.copy(row.get(RowKey.GROUP), flow.get(RingKey.IFINDEX));
+        asm.store(row.get(RowKey.SIDE), DomainLayouts.READING_PORTS);
+        pipeline.lookUp(Table.ROWS, row, done);
+    }
+
+    /** Replaces this CPU's memory by that of the previous segment, if that ended in an answer. */
+    private void restoreAnswer() {
+        Label none = new Label("no partial answer");
+        Location zero = Scratch.of(Scratch.IS_RESUMED);
+        AnswerParser.forgetName(asm);
+        asm.store(zero, 0);
+        pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.TCP, none);
+        pipeline.lookUp(Table.DNS_PARTIAL, flow, none);
+        pipeline.update(Table.DNS_SCRATCH, zero, Scratch.FLOW.at(R0), BPF_ANY);
+        pipeline.copy(Scratch.of(Scratch.NOW), pipeline.now);
+        asm.store(Scratch.of(Scratch.IS_RESUMED), 1).label(none);
+    }
+
+    /** Jumps unless the stream stands behind the length of a message that is of interest. */
+    private void jumpUnlessInAnswer(Label target) {
+        pipeline.jumpIf(stream.get(Stream.MESSAGE_LEFT), EQUAL, 0, target);
+        pipeline.jumpIf(stream.get(Stream.PHASE), EQUAL, AnswerPhase.IDLE.number(), target);
+        asm.jumpIf32(R1, EQUAL, AnswerPhase.MESSAGE_LENGTH.number(), target);
+    }
+
+    private void saveStream(Label lost) {
+        Label saved = new Label("partial answer saved");
+        asm.load(R1, Scratch.of(Scratch.OFFSET)).load(R2, Scratch.of(Scratch.END));
+        asm.jumpIf32(R1, LESS, R2, lost);
+        pipeline.copy(stream.get(Stream.SEQUENCE), Scratch.of(Scratch.NEXT_SEQUENCE));
+        ContainerRing.STREAMS.store(pipeline, flow, stream, lost);
+        pipeline.delete(Table.DNS_DORMANT, flow);
+        pipeline.delete(Table.DNS_PARTIAL, flow);
+        jumpUnlessInAnswer(saved);
+        // The flow is the first field of the scratch memory.
+        pipeline.update(Table.DNS_PARTIAL, flow, flow, BPF_ANY);
+        asm.label(saved);
     }
 
     private void readAnswer() {
@@ -172,16 +242,18 @@ final class DnsSnooper {
         Label merged = new Label("datagram length known");
         Label save = new Label("save the stream");
         Label lost = new Label("stream is lost");
+        restoreAnswer();
         pipeline.copy(Scratch.of(Scratch.SIDE), pipeline.side);
         pipeline.copy(Scratch.of(Scratch.EPOCH), pipeline.state.get(State.EPOCH));
         requireGenuineSource();
         findEnd();
         pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.TCP, tcp);
+        requireReadingPort();
         asm.load(R1, pipeline.transportOffset)
                 .add(R1, Udp.HEADER_LENGTH)
                 .store(Scratch.of(Scratch.OFFSET), R1)
                 .store(stream.get(Stream.MESSAGE_LEFT), 0)
-                .store(stream.get(Stream.PHASE), AnswerParser.IDLE)
+                .store(stream.get(Stream.PHASE), AnswerPhase.IDLE.number())
                 .load(R1, ProgramWriter.context(SkBuff.GSO_SIZE_OFFSET))
                 .jumpIf(R1, NOT_EQUAL, 0, merged)
                 .mov(R1, DATAGRAM_LENGTH_MAX)
@@ -194,12 +266,12 @@ final class DnsSnooper {
         runParser();
         pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.TCP, save);
         pipeline.jumpIf(pipeline.isFirstFragment, EQUAL, 0, done);
-        pipeline.jumpIf(stream.get(Stream.PHASE), EQUAL, AnswerParser.IDLE, done);
+        pipeline.jumpIf(stream.get(Stream.PHASE), EQUAL, AnswerPhase.IDLE.number(), done);
+        pipeline.jumpIf(Scratch.ofAnswer(Scratch.Answer.CANDIDATE_COUNT), EQUAL, 0, done);
         asm.jump(incomplete).label(save);
-        pipeline.copy(stream.get(Stream.SEQUENCE), Scratch.of(Scratch.NEXT_SEQUENCE));
-        ContainerRing.STREAMS.store(pipeline, flow, stream, lost);
+        saveStream(lost);
         asm.jump(done).label(lost);
-        pipeline.delete(Table.DNS_STREAMS, flow);
+        forgetStream();
         asm.jump(incomplete);
     }
 
@@ -272,8 +344,7 @@ final class DnsSnooper {
                 .jumpIf32(R2, EQUAL, 0, done)
                 .label(hasData)
                 .store(Scratch.of(Scratch.DATAGRAM_LENGTH), 0);
-        pipeline.lookUp(Table.DNS_STREAMS, flow, unknown);
-        pipeline.copy(stream, Stream.LAYOUT.at(R0));
+        loadStream(unknown);
         pipeline.jumpIf(pipeline.isFirstFragment, NOT_EQUAL, 0, lost);
         // R3 becomes the sequence number of the first byte of data.
         asm.load(R3, pipeline.sequence).bigEndian32(R3).add32(R3, R9);
@@ -295,9 +366,26 @@ final class DnsSnooper {
                 .jump(resumed)
                 .label(unknown)
                 .jumpIf(R9, NOT_EQUAL, 0, done);
-        DomainCheck.requireNames(pipeline, done);
+        requireReadingPort();
         pipeline.lookUp(Table.DNS_SERVERS, flow.get(RingKey.ADDRESS), done);
         asm.jump(incomplete).label(resumed);
+        Label intact = new Label("answer can be continued");
+        pipeline.jumpIf(Scratch.of(Scratch.IS_RESUMED), NOT_EQUAL, 0, intact);
+        jumpUnlessInAnswer(intact);
+        AnswerParser.ignoreMessage(asm);
+        ContainerRing.count(pipeline, PortState.INCOMPLETE);
+        asm.label(intact);
+    }
+
+    private void loadStream(Label unknown) {
+        Label dormant = new Label("stream has no slot");
+        Label loaded = new Label("stream loaded");
+        pipeline.lookUp(Table.DNS_STREAMS, flow, dormant);
+        pipeline.copy(stream, Stream.LAYOUT.at(R0));
+        asm.jump(loaded).label(dormant);
+        pipeline.lookUp(Table.DNS_DORMANT, flow, unknown);
+        pipeline.copy(stream, Stream.LAYOUT.at(R0));
+        asm.label(loaded);
     }
 
     private void runParser() {

@@ -1,12 +1,18 @@
 package weave.kernel.endpoint.program;
 
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_loop;
 import static weave.linux.bpf.Condition.ANY_BIT_OF;
-import static weave.linux.bpf.Condition.LESS_OR_EQUAL;
+import static weave.linux.bpf.Condition.EQUAL;
+import static weave.linux.bpf.Condition.GREATER;
+import static weave.linux.bpf.Condition.GREATER_OR_EQUAL;
+import static weave.linux.bpf.Condition.LESS;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
+import static weave.linux.bpf.Register.R4;
+import static weave.linux.bpf.Register.R7;
 import static weave.linux.bpf.Register.R9;
 
 import weave.kernel.endpoint.maps.Connection;
@@ -18,6 +24,8 @@ import weave.kernel.endpoint.maps.DomainLayouts.RingKey;
 import weave.kernel.endpoint.maps.PolicyLayouts.RowKey;
 import weave.kernel.endpoint.maps.PolicyLayouts.Scalar;
 import weave.kernel.endpoint.maps.PolicyLayouts.State;
+import weave.kernel.endpoint.maps.Scratch;
+import weave.kernel.endpoint.maps.Scratch.Search;
 import weave.kernel.endpoint.maps.Table;
 import weave.kernel.endpoint.maps.Translation;
 import weave.kernel.endpoint.program.PolicyCheck.Query;
@@ -39,20 +47,24 @@ final class DomainCheck {
     private static final Field PINNED_ADDRESS = Translation.OTHER_ADDRESS;
     private static final Field PINNED_PATTERN = Translation.PORTS;
 
+    /** The steps of the search: the learned names, those on standby, and the pinned pattern. */
+    private static final int PINNED_STEP = 2 * Learned.WAYS;
+
+    /** A search that takes this many steps has found nothing. */
+    private static final int STEPS = PINNED_STEP + 2;
+
     private final Pipeline pipeline;
     private final BpfAssembler asm;
     private final Query query;
-    private final Location key;
-    private final Location pattern;
-    private final Location extension;
+
+    /** Holds the pointer to the {@link Scratch}. */
+    private final Location scratch;
 
     private DomainCheck(Pipeline pipeline, Query query) {
         this.pipeline = pipeline;
         this.asm = pipeline.asm;
         this.query = query;
-        this.key = pipeline.stack.allocate(RingKey.LAYOUT);
-        this.pattern = pipeline.stack.allocate(Integer.BYTES);
-        this.extension = pipeline.stack.allocate(Integer.BYTES);
+        this.scratch = pipeline.stack.allocate(Long.BYTES);
     }
 
     /** Continues if a name allows what {@link Pipeline#side} has denied. Keeps R7 to R9. */
@@ -64,33 +76,21 @@ final class DomainCheck {
 
     private void evaluate(Label denied) {
         Label learnable = new Label("a name may allow the address");
-        Label allowed = new Label("a name allows the connection");
         pipeline.jumpIf(query.opener(), NOT_EQUAL, Connection.OPENED_BY_CONTAINER, denied);
         if (query.occasion() == Query.Occasion.NEW) {
             // A service's frontend is not opened by the names of its backends.
             pipeline.jumpIfDifferent(query.peer(), pipeline.destination(), denied);
         }
-        requireNames(pipeline, denied);
+        requireNames(denied);
         PolicyCheck.findGroup(pipeline, Table.DNS_EXCLUDED, query.peer(), learnable);
         asm.jump(denied).label(learnable);
-        pipeline.copy(key.get(RingKey.ADDRESS), query.peer());
-        pipeline.copy(key.get(RingKey.IFINDEX), query.ifindex());
-        asm.store(key.get(RingKey.PORT), 0);
-        // Unrolled: in a loop, the verifier of Linux 6.18 follows each round about 50 times.
-        for (int way = 0; way < Learned.WAYS; way++) {
-            Label next = new Label("next name");
-            asm.store(key.get(RingKey.NUMBER), way);
-            findLearnedClass(next);
-            requireGrant(next);
-            asm.jump(allowed).label(next);
-        }
-        if (query.occasion() == Query.Occasion.NEW) {
-            asm.jump(denied);
-        } else {
-            findPinnedClass(denied);
-            requireGrant(denied);
-        }
-        asm.label(allowed);
+        describeConnection(denied);
+        asm.mov(R1, STEPS)
+                .loadFunction(R2, pipeline.nameSearch)
+                .address(R3, scratch)
+                .mov(R4, 0)
+                .call(BPF_FUNC_loop)
+                .jumpIf32(R0, GREATER, PINNED_STEP + 1, denied);
         if (query.occasion() == Query.Occasion.NEW) {
             pin(pipeline.flags, pipeline.target);
         } else if (query.occasion() == Query.Occasion.KNOWN) {
@@ -98,59 +98,97 @@ final class DomainCheck {
         }
     }
 
-    /** Continues if the class in R3 allows the connection's port. */
-    private void requireGrant(Label none) {
-        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
-            findGrant(
-                    pipeline, pipeline.stack.allocate(RowKey.LAYOUT), epoch(), pipeline.side, none);
-        }
-        pipeline.copy(extension, Scalar.VALUE.at(R0));
-        PolicyCheck.findGroup(pipeline, Table.GROUPS, query.peer(), none);
-        PolicyCheck.requirePort(pipeline, extension, query.serverPort(), none);
-    }
-
-    private Location epoch() {
-        return pipeline.state.get(State.EPOCH);
-    }
-
-    /** Continues if {@link Pipeline#side} has rules with domain names. */
-    static void requireNames(Pipeline pipeline, Label none) {
+    private void requireNames(Label none) {
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location row = pipeline.stack.allocate(RowKey.LAYOUT);
             pipeline.copy(row.get(RowKey.EPOCH), pipeline.state.get(State.EPOCH));
             pipeline.copy(row.get(RowKey.SIDE), pipeline.side);
-            pipeline.asm.store(row.get(RowKey.GROUP), DomainLayouts.HAS_NAMES);
+            asm.store(row.get(RowKey.GROUP), DomainLayouts.HAS_NAMES);
             pipeline.lookUp(Table.ROWS, row, none);
         }
     }
 
-    /** R3 is then the class. */
-    private void findPinnedClass(Label none) {
-        Location pin = Connection.TRANSLATION.at(R9);
-        jumpIfInUse(Connection.FLAGS.at(R9), none);
-        pipeline.jumpIfDifferent(pin.get(PINNED_ADDRESS), query.peer(), none);
-        pipeline.copy(pattern, pin.get(PINNED_PATTERN));
-        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
-            Location row = pipeline.stack.allocate(RowKey.LAYOUT);
-            pipeline.copy(row.get(RowKey.EPOCH), epoch());
-            pipeline.copy(row.get(RowKey.GROUP), pattern);
-            asm.store(row.get(RowKey.SIDE), DomainLayouts.PATTERNS);
-            pipeline.lookUp(Table.ROWS, row, none);
+    /** Fills the input of the search. An open connection outlives the expiry of its address. */
+    private void describeConnection(Label failed) {
+        Label described = new Label("connection described");
+        Location key = Scratch.KEY.at(R3);
+        Location search = Scratch.SEARCH.at(R3);
+        asm.store(scratch, 0);
+        pipeline.lookUp(Table.DNS_SCRATCH, scratch, failed);
+        asm.store(scratch, R0);
+        PolicyCheck.findGroup(pipeline, Table.GROUPS, query.peer(), failed);
+        asm.load(R3, scratch).store(key.get(RingKey.PORT), 0).store(search.get(Search.PINNED), 0);
+        pipeline.copy(search.get(Search.GROUP), Scalar.VALUE.at(R0));
+        pipeline.copy(search.get(Search.PROTOCOL), pipeline.protocol());
+        pipeline.copy(search.get(Search.PORT), query.serverPort());
+        pipeline.copy(key.get(RingKey.ADDRESS), query.peer());
+        pipeline.copy(key.get(RingKey.IFINDEX), query.ifindex());
+        pipeline.copy(Scratch.EPOCH.at(R3), pipeline.state.get(State.EPOCH));
+        pipeline.copy(Scratch.SIDE.at(R3), pipeline.side);
+        if (query.occasion() == Query.Occasion.KNOWN) {
+            asm.store(search.get(Search.EXPIRES_MIN), 0);
+        } else {
+            asm.load(R1, pipeline.now).add32(R1, 1).store(search.get(Search.EXPIRES_MIN), R1);
         }
-        asm.load(R3, Scalar.VALUE.at(R0));
+        if (query.occasion() != Query.Occasion.NEW) {
+            Location pin = Connection.TRANSLATION.at(R9);
+            jumpIfInUse(Connection.FLAGS.at(R9), described);
+            pipeline.jumpIfDifferent(pin.get(PINNED_ADDRESS), query.peer(), described);
+            pipeline.copy(search.get(Search.PINNED), pin.get(PINNED_PATTERN));
+        }
+        asm.label(described);
     }
 
-    /** R3 is then the class. The name is matched again, as the patterns may have changed. */
-    private void findLearnedClass(Label none) {
-        pipeline.lookUp(Table.DNS_LEARNED, key, none);
-        if (query.occasion() != Query.Occasion.KNOWN) {
-            asm.load(R1, RingEntry.EXPIRES.at(R0))
-                    .load(R2, pipeline.now)
-                    .jumpIf32(R1, LESS_OR_EQUAL, R2, none);
-        }
-        findPattern(pipeline, Learned.NAME.at(R0), epoch(), none);
-        pipeline.copy(pattern, PatternMatch.ID.at(R0));
-        asm.load(R3, PatternMatch.CLASS.at(R0));
+    /**
+     * Writes the callback of {@code bpf_loop} that tries one name, and stops the loop if that
+     * allows the connection. The verifier would follow an inline loop once for each name.
+     */
+    static void writeSearch(Pipeline pipeline) {
+        Label matched = new Label("class is in R3");
+        Label pinned = new Label("try the pinned pattern");
+        Label next = new Label("next name");
+        BpfAssembler asm = pipeline.asm;
+        Location search = Scratch.of(Scratch.SEARCH);
+        Location epoch = Scratch.of(Scratch.EPOCH);
+        Location row = Scratch.of(Scratch.ROW_KEY);
+        asm.label(pipeline.nameSearch).load64(R7, R2, 0);
+        asm.jumpIf32(R1, GREATER_OR_EQUAL, PINNED_STEP, pinned);
+        findName(pipeline, next);
+        // The name is matched again, as the patterns may have changed.
+        findPattern(pipeline, Learned.NAME.at(R0), epoch, next);
+        pipeline.copy(search.get(Search.PATTERN), PatternMatch.ID.at(R0));
+        asm.load(R3, PatternMatch.CLASS.at(R0)).jump(matched).label(pinned);
+        pipeline.jumpIf(search.get(Search.PINNED), EQUAL, 0, next);
+        asm.store(search.get(Search.PATTERN), R1).store(row.get(RowKey.GROUP), R1);
+        asm.store(row.get(RowKey.SIDE), DomainLayouts.PATTERNS);
+        pipeline.copy(row.get(RowKey.EPOCH), epoch);
+        pipeline.lookUp(Table.ROWS, row, next);
+        asm.load(R3, Scalar.VALUE.at(R0)).label(matched);
+        findGrant(pipeline, next);
+        pipeline.copy(search.get(Search.EXTENSION), Scalar.VALUE.at(R0));
+        new PortCheck(pipeline, epoch, row)
+                .require(
+                        search.get(Search.EXTENSION),
+                        search.get(Search.GROUP),
+                        search.get(Search.PROTOCOL),
+                        search.get(Search.PORT),
+                        next);
+        asm.mov(R0, 1).exit().label(next).mov(R0, 0).exit();
+    }
+
+    /** R1 is the step; R0 then points to its {@link Learned}. */
+    private static void findName(ProgramWriter writer, Label none) {
+        Label standby = new Label("name on standby");
+        Label found = new Label("name found");
+        Location key = Scratch.of(Scratch.KEY);
+        writer.asm.mov(R2, R1).and(R2, Learned.WAYS - 1).store(key.get(RingKey.NUMBER), R2);
+        writer.asm.jumpIf32(R1, GREATER_OR_EQUAL, Learned.WAYS, standby);
+        writer.lookUp(Table.DNS_LEARNED, key, none);
+        writer.asm.jump(found).label(standby);
+        writer.lookUp(Table.DNS_STANDBY, key, none);
+        writer.asm.label(found).load(R1, RingEntry.EXPIRES.at(R0));
+        writer.asm.load(R2, Scratch.of(Scratch.SEARCH).get(Search.EXPIRES_MIN));
+        writer.asm.jumpIf32(R1, LESS, R2, none);
     }
 
     /**
@@ -168,11 +206,11 @@ final class DomainCheck {
     }
 
     /** R3 is a class before. R0 then points to the side of the ports that it allows in addition. */
-    static void findGrant(
-            ProgramWriter writer, Location row, Location epoch, Location side, Label none) {
+    static void findGrant(ProgramWriter writer, Label none) {
+        Location row = Scratch.of(Scratch.ROW_KEY);
         writer.asm.mov(R1, DomainLayouts.FIRST_CLASS).sub(R1, R3).store(row.get(RowKey.GROUP), R1);
-        writer.copy(row.get(RowKey.EPOCH), epoch);
-        writer.copy(row.get(RowKey.SIDE), side);
+        writer.copy(row.get(RowKey.EPOCH), Scratch.of(Scratch.EPOCH));
+        writer.copy(row.get(RowKey.SIDE), Scratch.of(Scratch.SIDE));
         writer.lookUp(Table.ROWS, row, none);
     }
 
@@ -180,7 +218,8 @@ final class DomainCheck {
         Label done = new Label("pattern pinned");
         jumpIfInUse(flags, done);
         pipeline.copy(translation.get(PINNED_ADDRESS), query.peer());
-        pipeline.copy(translation.get(PINNED_PATTERN), pattern);
+        asm.load(R3, scratch);
+        pipeline.copy(translation.get(PINNED_PATTERN), Scratch.SEARCH.at(R3).get(Search.PATTERN));
         asm.label(done);
     }
 

@@ -5,6 +5,7 @@ import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 
 import weave.kernel.endpoint.maps.ConnectionKey;
+import weave.kernel.endpoint.maps.Counters;
 import weave.kernel.endpoint.maps.Counters.DropCount;
 import weave.kernel.endpoint.maps.Counters.DropKey;
 import weave.kernel.endpoint.maps.Table;
@@ -36,6 +37,7 @@ final class DropCounter {
             pipeline.update(Table.DROPS, key, value, BPF_ANY);
         }
         asm.label(counted);
+        Overflow.count(pipeline, Counters.Pressure.BLOCKED);
     }
 
     private static Location key(Pipeline pipeline) {

@@ -60,7 +60,8 @@ public final class EndpointProgram {
         this.hook = hook;
         this.host = host;
         this.offsets = offsets;
-        this.tag = pipeline.stack.allocate(Integer.BYTES);
+        // In a stack slot of its own, which the verifier can forget after its last use.
+        this.tag = pipeline.stack.allocate(Long.BYTES).slice(0, Integer.BYTES);
     }
 
     /**
@@ -205,8 +206,14 @@ public final class EndpointProgram {
         asm.label(untracked);
         pipeline.returnIfPossible();
         PolicyCheck.requireOpen(pipeline, pipeline.isOutbound ? Subject.EGRESS : Subject.INGRESS);
+        if (pipeline.isOutbound) {
+            related.recordEarlyFragment();
+        }
         asm.jump(pipeline.accept).label(tracked);
         related.passDhcp();
+        if (pipeline.isOutbound) {
+            related.followEarlyFragments();
+        }
         ConnectionTracker.track(pipeline);
         FlowCounter.countAllowed(pipeline);
         if (pipeline.isOutbound) {
@@ -257,5 +264,8 @@ public final class EndpointProgram {
         DropCounter.count(pipeline);
         asm.label(pipeline.drop).mov(R0, TC_ACT_SHOT).exit();
         snooper.writeParser();
+        if (pipeline.hasDomains) {
+            DomainCheck.writeSearch(pipeline);
+        }
     }
 }

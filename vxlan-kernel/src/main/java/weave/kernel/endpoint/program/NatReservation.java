@@ -10,6 +10,7 @@ import static weave.linux.bpf.Register.R9;
 
 import weave.kernel.endpoint.maps.Connection;
 import weave.kernel.endpoint.maps.ConnectionKey;
+import weave.kernel.endpoint.maps.Counters;
 import weave.kernel.endpoint.maps.Table;
 import weave.kernel.endpoint.maps.Translation;
 import weave.linux.bpf.BpfAssembler;
@@ -101,8 +102,9 @@ final class NatReservation {
                 .label(collision)
                 .store(
                         Connection.FLAGS.at(R8),
-                        Connection.COLLIDED | Connection.RESERVED | Connection.BRIDGED)
-                .jump(pipeline.drop);
+                        Connection.COLLIDED | Connection.RESERVED | Connection.BRIDGED);
+        Overflow.count(pipeline, Counters.Pressure.COLLIDED);
+        asm.jump(pipeline.drop);
     }
 
     private Location draft() {

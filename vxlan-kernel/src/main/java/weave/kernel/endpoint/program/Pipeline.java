@@ -126,6 +126,9 @@ final class Pipeline extends ProgramWriter {
     /** Returns the frame to the bridge, because netfilter must see it. */
     final Label returnToBridge = new Label("return to the bridge");
 
+    /** The callback of {@link DomainCheck}. */
+    final Label nameSearch = new Label("search the names");
+
     Pipeline(EndpointMaps maps, ProgramHook hook, boolean knowsSockets) {
         super(maps);
         this.hook = hook;

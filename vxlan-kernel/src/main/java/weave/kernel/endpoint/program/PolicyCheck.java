@@ -13,7 +13,6 @@ import weave.kernel.endpoint.maps.ConnectionKey;
 import weave.kernel.endpoint.maps.PolicyLayouts;
 import weave.kernel.endpoint.maps.PolicyLayouts.GroupKey;
 import weave.kernel.endpoint.maps.PolicyLayouts.PortsKey;
-import weave.kernel.endpoint.maps.PolicyLayouts.RowKey;
 import weave.kernel.endpoint.maps.PolicyLayouts.Scalar;
 import weave.kernel.endpoint.maps.PolicyLayouts.State;
 import weave.kernel.endpoint.maps.PolicyLayouts.Subject;
@@ -101,25 +100,24 @@ final class PolicyCheck {
                 };
         if (pipeline.hasDomains && mayHaveName) {
             Label byName = new Label("denied by address");
-            requirePort(pipeline, pipeline.side, query.serverPort(), byName);
+            requirePort(pipeline, query.serverPort(), byName);
             asm.jump(allowed).label(byName);
             DomainCheck.evaluate(pipeline, query, denied);
         } else {
-            requirePort(pipeline, pipeline.side, query.serverPort(), denied);
+            requirePort(pipeline, query.serverPort(), denied);
         }
         asm.label(allowed);
     }
 
-    /** Continues if a side allows the port for the group to which R0 points. */
-    static void requirePort(Pipeline pipeline, Location side, Location port, Label denied) {
-        Label allowed = new Label("port allowed");
-        findPortSet(pipeline, side, denied);
-        pipeline.asm
-                .load(R2, Scalar.VALUE.at(R0))
-                .jumpIf(R2, EQUAL, PolicyTables.NO_PORTS, denied)
-                .jumpIf(R2, EQUAL, PolicyTables.ALL_PORTS, allowed);
-        findPort(pipeline, port, denied);
-        pipeline.asm.label(allowed);
+    /** Continues if {@link Pipeline#side} allows the port for the group to which R0 points. */
+    private static void requirePort(Pipeline pipeline, Location port, Label denied) {
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            new PortCheck(
+                            pipeline,
+                            pipeline.state.get(State.EPOCH),
+                            pipeline.stack.allocate(PortsKey.LAYOUT))
+                    .require(pipeline.side, Scalar.VALUE.at(R0), pipeline.protocol(), port, denied);
+        }
     }
 
     /** R0 then points to the port's {@link Subject}. */
@@ -152,40 +150,6 @@ final class PolicyCheck {
                 key.get(GroupKey.PREFIX_BITS), GroupKey.FIXED_BITS + AddressPrefix.LENGTH_MAX);
         writer.copy(key.get(GroupKey.EPOCH), epoch);
         writer.copy(key.get(GroupKey.ADDRESS), address);
-    }
-
-    /** R0 points to the group before, and to the port set afterwards. */
-    private static void findPortSet(Pipeline pipeline, Location side, Label missing) {
-        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
-            Location key = pipeline.stack.allocate(RowKey.LAYOUT);
-            Label usual = new Label("no row of its own");
-            Label found = new Label("row found");
-            pipeline.copy(key.get(RowKey.EPOCH), pipeline.state.get(State.EPOCH));
-            pipeline.copy(key.get(RowKey.SIDE), side);
-            pipeline.copy(key.get(RowKey.GROUP), Scalar.VALUE.at(R0));
-            pipeline.lookUp(Table.ROWS, key, usual);
-            pipeline.asm
-                    .jump(found)
-                    .label(usual)
-                    .store(key.get(RowKey.GROUP), PolicyTables.OTHER_GROUPS);
-            pipeline.lookUp(Table.ROWS, key, missing);
-            pipeline.asm.label(found);
-        }
-    }
-
-    /** R2 is the port set. */
-    private static void findPort(Pipeline pipeline, Location port, Label missing) {
-        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
-            Location key = pipeline.stack.allocate(PortsKey.LAYOUT);
-            pipeline.asm
-                    .store(key.get(PortsKey.SET), R2)
-                    .store(key.get(PortsKey.PREFIX_BITS), PortsKey.ALL_BITS)
-                    .store(key.get(PortsKey.PADDING), 0);
-            pipeline.copy(key.get(PortsKey.EPOCH), pipeline.state.get(State.EPOCH));
-            pipeline.copy(key.get(PortsKey.PROTOCOL), pipeline.protocol());
-            pipeline.copy(key.get(PortsKey.PORT), port);
-            pipeline.lookUp(Table.PORTS, key, missing);
-        }
     }
 
     /** Jumps if the container is isolated in this field of its {@link Subject}, or unknown. */

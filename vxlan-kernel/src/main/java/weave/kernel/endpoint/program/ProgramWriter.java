@@ -33,6 +33,9 @@ class ProgramWriter {
     /** The factor of a multiplicative hash, whose upper bits are the best. */
     static final int GOLDEN_RATIO = 0x9E37_79B1;
 
+    /** The room for the keys and values that a stage builds on the stack. */
+    private static final int TEMPORARY_BYTES = 96;
+
     final BpfAssembler asm = new BpfAssembler();
     final StackAllocator stack = new StackAllocator();
     final EndpointMaps maps;
@@ -73,6 +76,11 @@ class ProgramWriter {
 
     final void setBits(Location flags, int bits) {
         asm.load(R1, flags).or(R1, bits).store(flags, R1);
+    }
+
+    /** R1 is then the new value. */
+    final void decrement(Location counter) {
+        asm.load(R1, counter).sub32(R1, 1).store(counter, R1);
     }
 
     /** Mixes an IP address into the hash in R2. */
@@ -117,6 +125,16 @@ class ProgramWriter {
                 .address(R3, used)
                 .add(R3, R1)
                 .store8(R3, 0, R2);
+    }
+
+    /**
+     * Zeroes what earlier stages have left on the free stack. The verifier of Linux 6.18 would
+     * otherwise follow the rest of the program once for each path to here.
+     */
+    final void clearFreeStack() {
+        try (StackAllocator.Scope _ = stack.scope()) {
+            clear(stack.allocate(TEMPORARY_BYTES));
+        }
     }
 
     /** Looks up a key; R0 then points to the value. */

@@ -14,6 +14,7 @@ import weave.kernel.endpoint.maps.Addresses;
 import weave.kernel.endpoint.maps.Clock;
 import weave.kernel.endpoint.maps.Connection;
 import weave.kernel.endpoint.maps.ConnectionKey;
+import weave.kernel.endpoint.maps.Counters;
 import weave.kernel.endpoint.maps.PortHandover;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
@@ -134,6 +135,7 @@ final class RelatedPackets {
      */
     void acceptTracked() {
         Label tcp = new Label("TCP fragment");
+        Label noRoom = new Label("no room for a related entry");
         pipeline.jumpIf(pipeline.isFirstFragment, EQUAL, 0, pipeline.accept);
         pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.TCP, tcp);
         pipeline.setBits(pipeline.flags, Connection.BRIDGED);
@@ -145,22 +147,28 @@ final class RelatedPackets {
         asm.label(record);
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location draft = ConnectionTracker.draft(pipeline, TIMEOUT);
-            ConnectionAllocator.store(pipeline, pipeline.key, draft, pipeline.accept);
+            ConnectionAllocator.store(pipeline, pipeline.key, draft, noRoom);
         }
+        asm.jump(pipeline.accept).label(noRoom);
+        Overflow.count(pipeline, Counters.Pressure.UNTRACKED);
         asm.jump(pipeline.accept);
     }
 
     /**
      * Only IPv4 identifies a packet by its protocol too; IPv6 may name it in the first fragment.
      */
-    private void fragmentKey() {
+    private void fragmentKey(Location key, int kind) {
         Label ipv4 = new Label("fragment with a protocol");
-        pipeline.copy(pipeline.key, pipeline.wire);
+        pipeline.copy(key, pipeline.wire);
         pipeline.jumpIfIpv4(ipv4);
-        asm.store(pipeline.key.get(ConnectionKey.PROTOCOL), 0).label(ipv4);
-        pipeline.copy(pipeline.key.get(ConnectionKey.PORTS), pipeline.fragmentId);
-        asm.store(
-                pipeline.key.get(ConnectionKey.KIND),
+        asm.store(key.get(ConnectionKey.PROTOCOL), 0).label(ipv4);
+        pipeline.copy(key.get(ConnectionKey.PORTS), pipeline.fragmentId);
+        asm.store(key.get(ConnectionKey.KIND), kind);
+    }
+
+    private void fragmentKey() {
+        fragmentKey(
+                pipeline.key,
                 pipeline.isOutbound ? ConnectionKey.FRAGMENTS_OUT : ConnectionKey.FRAGMENTS_IN);
     }
 
@@ -169,6 +177,34 @@ final class RelatedPackets {
         fragmentKey();
         pipeline.findLive(pipeline.key, unrelated);
         follow();
+    }
+
+    /**
+     * Records an outbound UDP fragment that has overtaken the first one, and accepts it
+     * untranslated. Continues for all other packets.
+     */
+    void recordEarlyFragment() {
+        Label other = new Label("no early fragment");
+        pipeline.jumpIf(pipeline.packetClass, NOT_EQUAL, PacketParser.LATER_FRAGMENT, other);
+        pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.UDP, other);
+        fragmentKey(pipeline.key, ConnectionKey.EARLY_FRAGMENTS);
+        asm.jump(record).label(other);
+    }
+
+    /** Netfilter can reassemble a datagram only if the port translates none of its fragments. */
+    void followEarlyFragments() {
+        Label done = new Label("no fragment came before");
+        pipeline.jumpIf(pipeline.isFirstFragment, EQUAL, 0, done);
+        pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.UDP, done);
+        try (StackAllocator.Scope _ = pipeline.stack.scope()) {
+            Location key = pipeline.stack.allocate(ConnectionKey.LAYOUT);
+            fragmentKey(key, ConnectionKey.EARLY_FRAGMENTS);
+            pipeline.findLive(key, done);
+        }
+        asm.store(Connection.EXPIRES.at(R9), 0);
+        ServiceTranslator.handToKubeProxy(pipeline);
+        asm.label(done);
+        pipeline.mergeStates();
     }
 
     /** Ends the stage for an ICMP error. */

@@ -190,6 +190,36 @@ final class ServiceTranslator {
         asm.label(done);
     }
 
+    /** Undoes {@link #apply} for a new connection, which then crosses the bridge. */
+    static void leaveToKubeProxy(Pipeline pipeline) {
+        Label done = new Label("no alias remains");
+        pipeline.copy(pipeline.key, pipeline.wire);
+        pipeline.copy(pipeline.peer, pipeline.destination());
+        pipeline.copy(pipeline.serverPort, pipeline.destinationPort());
+        pipeline.clear(pipeline.target);
+        pipeline.asm.store(pipeline.flags, Connection.BRIDGED);
+        findAlias(pipeline, done);
+        pipeline.asm.store(Connection.EXPIRES.at(R9), 0).label(done);
+    }
+
+    /**
+     * Ends the translation of the packet's flow to a service, so that kube-proxy gets this packet
+     * and the following ones. Changes R9.
+     */
+    static void handToKubeProxy(Pipeline pipeline) {
+        Label ofService = new Label("flow has a backend");
+        Label done = new Label("flow handed over");
+        pipeline.setBits(pipeline.flags, Connection.HELD_ON_BRIDGE);
+        findAlias(pipeline, done);
+        pipeline.jumpIfDifferent(
+                Connection.TRANSLATION.at(R9).get(Translation.OTHER_ADDRESS),
+                pipeline.destination(),
+                ofService);
+        pipeline.asm.jump(done).label(ofService);
+        abandon(pipeline, done);
+        pipeline.asm.label(done);
+    }
+
     /** Tests whether the entry in R9 translates back to the packet's own addresses. */
     static void jumpUnlessOwnEntry(Pipeline pipeline, Label foreign) {
         pipeline.jumpIfClear(Connection.FLAGS.at(R9), Connection.TRANSLATED, foreign);

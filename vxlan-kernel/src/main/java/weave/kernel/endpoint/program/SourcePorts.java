@@ -1,10 +1,10 @@
 package weave.kernel.endpoint.program;
 
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_get_prandom_u32;
+import static weave.linux.bpf.Condition.GREATER_OR_EQUAL;
 import static weave.linux.bpf.Condition.LESS;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Condition.SIGNED_LESS;
-import static weave.linux.bpf.NetworkOrder.network16;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
 import static weave.linux.bpf.Register.R2;
@@ -13,6 +13,7 @@ import static weave.linux.bpf.Register.R9;
 
 import weave.kernel.endpoint.maps.Connection;
 import weave.kernel.endpoint.maps.ConnectionKey;
+import weave.kernel.endpoint.maps.Counters;
 import weave.kernel.endpoint.maps.Translation;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.Label;
@@ -26,10 +27,19 @@ import weave.linux.bpf.StackAllocator;
  */
 final class SourcePorts {
     /** How many random source ports are tried after a collision. */
-    private static final int PORT_ATTEMPTS = 8;
+    private static final int PORT_ATTEMPTS = 32;
 
-    /** Replacements are from here to 32767, below the ports that the container's kernel chooses. */
+    /**
+     * This many of the first come from {@link #FIRST_PORT}, and this many of the last may take the
+     * port of a finished exchange.
+     */
+    private static final int CAREFUL_ATTEMPTS = 4;
+
+    /** From here to 32767, ports are below those that the container's kernel chooses. */
     private static final int FIRST_PORT = 0x4000;
+
+    /** Later attempts take any port from here on, as conntrack does. */
+    private static final int FIRST_UNPRIVILEGED = 1024;
 
     /** {@link NatReservation} finds collisions at further backends, at the cost of one packet. */
     private static final int BACKENDS_CHECKED = 16;
@@ -82,7 +92,10 @@ final class SourcePorts {
                 .label(inUse);
     }
 
-    /** Changes the source port until no open connection has the pipeline's key. */
+    /**
+     * Changes the source port until no open connection has the pipeline's key. If none is found,
+     * kube-proxy gets a service's connection, and any other packet is dropped and counted.
+     */
     static void avoidCollision(Pipeline pipeline) {
         BpfAssembler asm = pipeline.asm;
         Label attempt = new Label("try a source port");
@@ -100,13 +113,39 @@ final class SourcePorts {
         asm.jump(collision).label(translated);
         ServiceTranslator.jumpUnlessOwnEntry(pipeline, collision);
         asm.jump(free).label(collision).mov(R8, 0).label(attempt);
+        tryPort(pipeline, free);
+        asm.add(R8, 1).jumpIf(R8, LESS, PORT_ATTEMPTS, attempt);
+        Label ofService = new Label("no port for this backend");
+        pipeline.jumpIfDifferent(pipeline.peer, pipeline.destination(), ofService);
+        Overflow.count(pipeline, Counters.Pressure.COLLIDED);
+        asm.jump(pipeline.drop).label(ofService);
+        ServiceTranslator.leaveToKubeProxy(pipeline);
+        asm.label(free);
+    }
+
+    /** R8 is the number of the attempt. */
+    private static void tryPort(Pipeline pipeline, Label free) {
+        BpfAssembler asm = pipeline.asm;
+        Label any = new Label("any port");
+        Label chosen = new Label("port chosen");
+        Label taken = new Label("port is taken");
         asm.call(BPF_FUNC_get_prandom_u32)
-                .and(R0, network16(FIRST_PORT - 1))
-                .or(R0, network16(FIRST_PORT))
+                .jumpIf(R8, GREATER_OR_EQUAL, CAREFUL_ATTEMPTS, any)
+                .and(R0, FIRST_PORT - 1)
+                .or(R0, FIRST_PORT)
+                .jump(chosen)
+                .label(any)
+                .mod32(R0, (1 << Short.SIZE) - FIRST_UNPRIVILEGED)
+                .add(R0, FIRST_UNPRIVILEGED)
+                .label(chosen)
+                .bigEndian16(R0)
                 .store(pipeline.target.get(Translation.OWN_PORT), R0)
                 .store(pipeline.key.get(ConnectionKey.OWN_PORT), R0);
         jumpIfUnused(pipeline, free);
-        asm.add(R8, 1).jumpIf(R8, LESS, PORT_ATTEMPTS, attempt).jump(pipeline.drop).label(free);
+        asm.jumpIf(R8, LESS, PORT_ATTEMPTS - CAREFUL_ATTEMPTS, taken);
+        pipeline.jumpIfSet(Connection.FLAGS.at(R9), Connection.BRIDGED, taken);
+        expireIfFinished(pipeline, free);
+        asm.label(taken);
     }
 
     private static void jumpIfUnused(Pipeline pipeline, Label unused) {
