@@ -25,6 +25,9 @@ declare namespace Wire {
         verdict: "allowed" | "denied";
         deniedAt?: "egress" | "ingress";
         policies?: string[];
+        wouldDenyAt?: "egress" | "ingress";
+        wouldDenyBy?: string[];
+        answerExpired?: boolean;
         lastSeen: number;
     }
 

@@ -94,6 +94,11 @@ public final class Side {
         return domainRules().findAny().isPresent();
     }
 
+    /** The names of the policies that have those rules. */
+    public List<String> domainPolicies() {
+        return domainRules().map(ClusterRule::policy).distinct().toList();
+    }
+
     /** The rules with domain names that can take effect. */
     Stream<ClusterRule> domainRules() {
         return Stream.concat(

@@ -32,6 +32,7 @@ import weave.tools.support.Plural;
             "  weave flows --by-workload",
             "  weave flows --to shop/db --port 5432 --since 5m",
             "  weave flows --namespace shop --denied --follow",
+            "  weave flows --would-deny --since 10m",
             "  weave flows --from 10.32.0.0/24 --json"
         })
 final class FlowsCommand extends Subcommand {
@@ -55,6 +56,12 @@ final class FlowsCommand extends Subcommand {
 
     @Option(names = "--denied", description = "Only traffic that a policy blocked.")
     private boolean isDenied;
+
+    @Option(
+            names = "--would-deny",
+            description =
+                    "Only traffic that an audited policy would block; with --denied, both kinds.")
+    private boolean wouldBeDenied;
 
     @Mixin private FlowScope scope;
 
@@ -113,20 +120,24 @@ final class FlowsCommand extends Subcommand {
     }
 
     private FlowReport fetch(int seconds, String follower) throws IOException {
-        return FlowReports.fetch(
-                weave,
-                new FlowQuery(
-                        from,
-                        to,
-                        scope.namespace,
-                        port == null ? 0 : port,
-                        isDenied,
-                        seconds,
-                        isByWorkload,
-                        List.of(),
-                        false,
-                        false,
-                        follower));
+        FlowReport report =
+                FlowReports.fetch(
+                        weave,
+                        new FlowQuery(
+                                from,
+                                to,
+                                scope.namespace,
+                                port == null ? 0 : port,
+                                isDenied && !wouldBeDenied,
+                                seconds,
+                                isByWorkload,
+                                List.of(),
+                                false,
+                                false,
+                                follower));
+        return wouldBeDenied
+                ? report.filter(flow -> flow.wouldBeDenied() || (isDenied && flow.isDenied()))
+                : report;
     }
 
     private void print(FlowReport report) throws IOException {

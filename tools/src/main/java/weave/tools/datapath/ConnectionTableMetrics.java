@@ -32,6 +32,12 @@ public final class ConnectionTableMetrics implements MetricGroup {
                     "Packets whose connection got no entry, by result: netfilter or dropped.",
                     "result");
 
+    private static final Series COLLISIONS =
+            Series.counter(
+                    "weave_connection_table_collision_packets_total",
+                    "Packets dropped because another connection has their ports after"
+                            + " translation.");
+
     private final Supplier<Optional<Reading>> reading;
 
     /** The last count of the table, and the current counters. */
@@ -62,5 +68,6 @@ public final class ConnectionTableMetrics implements MetricGroup {
         samples.add(EVICTIONS, pressure.evictedPending(), "pending");
         samples.add(OVERFLOW, pressure.untracked(), "netfilter");
         samples.add(OVERFLOW, pressure.refused(), "dropped");
+        samples.add(COLLISIONS, pressure.collided());
     }
 }

@@ -161,13 +161,17 @@ final class ConnectionTableMonitor {
     Optional<String> status() {
         return reading.map(now ->
                 ("%d of %d connection entries, %d established; %d evicted; packets without"
-                                + " an entry: %d left to netfilter, %d dropped")
+                                + " an entry: %d left to netfilter, %d dropped%s")
                         .formatted(
                                 now.counts().entries(),
                                 now.counts().capacity(),
                                 now.counts().establishedEntries(),
                                 now.pressure().evictedFinished() + now.pressure().evictedPending(),
                                 now.pressure().untracked(),
-                                now.pressure().refused()));
+                                now.pressure().refused(),
+                                now.pressure().collided() == 0
+                                        ? ""
+                                        : "; %d dropped for a source port in use"
+                                                .formatted(now.pressure().collided())));
     }
 }

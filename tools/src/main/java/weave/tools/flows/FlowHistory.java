@@ -23,6 +23,7 @@ import weave.tools.flows.PolicyAttribution.Cause;
 import weave.tools.flows.model.Flow.Verdict;
 import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
+import weave.tools.flows.model.FlowRemarks;
 
 /**
  * One host's flows of the last hour. Beyond a limit, the flows of the clients that have most are
@@ -52,7 +53,7 @@ final class FlowHistory {
 
     private final Map<FlowKey, Row> rows = new HashMap<>();
 
-    /** The row of the latest connection, if that had a domain name, by its key without it. */
+    /** The row of the latest connection, if that had a name or remarks, by its key without them. */
     private final Map<FlowKey, Row> latestNamed = new HashMap<>();
 
     private final Deque<Unanswered> unanswered = new ArrayDeque<>();
@@ -117,7 +118,7 @@ final class FlowHistory {
     /**
      * Adds a sample.
      *
-     * @param key without a domain name
+     * @param key without a domain name and remarks
      * @param cause empty if it is unknown
      */
     void add(FlowKey key, FlowSample.Totals totals, Optional<Cause> cause) {
@@ -148,18 +149,21 @@ final class FlowHistory {
     /** Established connections keep their name, whatever the container resolves later. */
     private Row rowFor(FlowKey key, boolean hasConnections, Optional<Cause> cause) {
         String domain = cause.map(Cause::domain).orElse("");
+        FlowRemarks remarks = cause.map(Cause::remarks).orElse(FlowRemarks.NONE);
         Row latest = latestNamed.get(key);
         if (latest == null && !domain.isEmpty()) {
             latest = rows.get(key);
         }
-        if (latest != null
-                && !hasConnections
-                && (cause.isEmpty() || !domain.isEmpty() && !domain.equals(latest.key.domain()))) {
-            return latest;
+        if (latest != null && !hasConnections) {
+            boolean isRenamed = !domain.isEmpty() && !domain.equals(latest.key.domain());
+            if (cause.isEmpty() || (isRenamed && remarks.equals(latest.key.remarks()))) {
+                return latest;
+            }
+            domain = isRenamed && !latest.key.domain().isEmpty() ? latest.key.domain() : domain;
         }
-        Row row = rows.computeIfAbsent(key.withDomain(domain), named -> new Row(named, now));
+        Row row = rows.computeIfAbsent(key.with(domain, remarks), named -> new Row(named, now));
         cause.ifPresent(known -> row.policies = known.policies());
-        latestNamed.compute(key, (_, _) -> domain.isEmpty() ? null : row);
+        latestNamed.compute(key, (_, _) -> row.key.equals(key) ? null : row);
         return row;
     }
 

@@ -3,6 +3,7 @@ package weave.tools.flows;
 import java.util.Optional;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.Flow.Verdict;
+import weave.tools.flows.model.FlowRemarks;
 
 /**
  * A flow as one local container's port sees it.
@@ -22,7 +23,8 @@ record FlowKey(
         String protocol,
         int port,
         Optional<EndRef> forwardedTo,
-        String domain) {
+        String domain,
+        FlowRemarks remarks) {
     /** A flow of which the container is an end. */
     FlowKey(
             EndRef own,
@@ -43,11 +45,12 @@ record FlowKey(
                 protocol,
                 port,
                 Optional.empty(),
-                "");
+                "",
+                FlowRemarks.NONE);
     }
 
-    FlowKey withDomain(String name) {
-        return name.equals(domain)
+    FlowKey with(String name, FlowRemarks all) {
+        return name.equals(domain) && all.equals(remarks)
                 ? this
                 : new FlowKey(
                         own,
@@ -59,7 +62,8 @@ record FlowKey(
                         protocol,
                         port,
                         forwardedTo,
-                        name);
+                        name,
+                        all);
     }
 
     EndRef source() {
@@ -89,6 +93,16 @@ record FlowKey(
 
     private FlowKey overflow(EndRef other, Optional<EndRef> beyond) {
         return new FlowKey(
-                own, other, isOutbound, isDenied, false, "", "", Flow.MANY_PORTS, beyond, "");
+                own,
+                other,
+                isOutbound,
+                isDenied,
+                false,
+                "",
+                "",
+                Flow.MANY_PORTS,
+                beyond,
+                "",
+                remarks.withoutDetails());
     }
 }

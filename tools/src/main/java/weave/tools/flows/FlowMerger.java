@@ -149,7 +149,9 @@ final class FlowMerger {
     }
 
     private Stream<Flow> choose(Edge edge, Views views) {
-        if (isDeniedAtServer(edge, views) || hasServerSeenMore(edge, views)) {
+        if (isDeniedAtServer(edge, views)
+                || isAuditedOnlyAtServer(views)
+                || hasServerSeenMore(edge, views)) {
             String service = views.sent.isEmpty() ? "" : views.sent.getFirst().service();
             String domain = views.sent.isEmpty() ? "" : views.sent.getFirst().domain();
             return views.received.stream()
@@ -158,7 +160,7 @@ final class FlowMerger {
                                     service,
                                     FlowSums.policies(
                                             flow, flow.isDenied() ? List.of() : views.sent)))
-                    .map(flow -> flow.withDomain(domain));
+                    .map(flow -> withAudit(flow.withDomain(domain), views.sent));
         }
         // Only the receivers know the gateways, and whether one of them has masqueraded.
         Gateways gateways = FlowSums.gateways(views.received);
@@ -173,8 +175,26 @@ final class FlowMerger {
                                 ? flow
                                 : flow.withEnds(flow.source(), flow.destination(), seenAs))
                 .map(flow -> flow.through(gateways))
+                .map(flow -> withAudit(flow, views.received))
                 .map(flow ->
                         flow.withNames(flow.service(), FlowSums.policies(flow, views.received)));
+    }
+
+    /** Only the server's counts then tell which connections its audit would deny. */
+    private static boolean isAuditedOnlyAtServer(Views views) {
+        return views.received.stream().anyMatch(Flow::wouldBeDenied)
+                && views.sent.stream().noneMatch(Flow::wouldBeDenied);
+    }
+
+    /** Adds what the audit at the other end says of the same connections. */
+    private static Flow withAudit(Flow flow, List<Flow> atOtherEnd) {
+        return atOtherEnd.stream()
+                .filter(other -> other.wouldBeDenied() && !flow.wouldBeDenied() && !flow.isDenied())
+                .filter(other ->
+                        other.masqueradedAs().isPresent() == flow.masqueradedAs().isPresent())
+                .findFirst()
+                .map(other -> flow.withRemarks(other.remarks()))
+                .orElse(flow);
     }
 
     /**

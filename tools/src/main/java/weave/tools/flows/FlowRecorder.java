@@ -185,6 +185,7 @@ final class FlowRecorder {
                 entry.firstSeen() + epochOffset,
                 entry.lastSeen() + epochOffset,
                 key.forwardedTo().isPresent() ? Gateways.entering(key.own().end()) : Gateways.NONE,
-                key.domain());
+                key.domain(),
+                key.remarks());
     }
 }

@@ -59,7 +59,7 @@ final class FlowSelection {
         // A destination knows neither the service that was addressed nor a masqueraded source.
         Set<FlowEnd> denying =
                 all.inbound().stream()
-                        .filter(Flow::isDenied)
+                        .filter(flow -> flow.isDenied() || flow.wouldBeDenied())
                         .map(Flow::destination)
                         .collect(Collectors.toSet());
         List<Flow> context =

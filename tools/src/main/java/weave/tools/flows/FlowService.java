@@ -31,7 +31,7 @@ public final class FlowService implements Service, WorkloadListener {
     public static final String NAME = "flows";
 
     private static final String PATH = "/flows";
-    private static final Duration INTERVAL = Duration.ofSeconds(5);
+    static final Duration INTERVAL = Duration.ofSeconds(5);
 
     /**
      * While workloads keep changing, the pause after a recording is this multiple of its duration.

@@ -15,14 +15,15 @@ import weave.tools.flows.model.Gateways;
 final class FlowSums {
     private static final Comparator<Flow> DENIED_THEN_LARGEST =
             Comparator.comparing(Flow::isDenied)
+                    .thenComparing(Flow::wouldBeDenied)
                     .thenComparingLong(flow -> flow.counts().bytes())
                     .reversed();
 
     private FlowSums() {}
 
     /**
-     * Joins the flows that differ only in counts and policies. Denied flows come first, then the
-     * largest.
+     * Joins the flows that differ only in counts and policies. Denied flows come first, then those
+     * that would be, then the largest.
      */
     static List<Flow> joined(Stream<Flow> flows) {
         Map<Flow, Flow> sums = new LinkedHashMap<>();

@@ -13,6 +13,7 @@ import weave.kernel.endpoint.FlowSample.Client;
 import weave.kernel.endpoint.FlowSample.Target;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
+import weave.tools.flows.model.FlowRemarks;
 
 /** Turns the ports and addresses of an interval's samples into workloads, hosts and services. */
 final class SampleResolver {
@@ -78,7 +79,8 @@ final class SampleResolver {
                         protocol(target),
                         target.port(),
                         forwardedTo(target, own.end()),
-                        ""));
+                        "",
+                        FlowRemarks.NONE));
     }
 
     /** Whether an inbound sample was addressed to someone other than the container. */

@@ -82,7 +82,7 @@ public final class KubernetesService implements Service {
         this.safeguards = ClusterSafeguards.of(api, settings, node);
         String self = mesh.name().toString();
         NodeReporter reporter = new NodeReporter(api, Clock.systemUTC());
-        this.events = new FindingPoller(reporter, findings, loop);
+        this.events = new FindingPoller(reporter, findings, watches::warnings, loop);
         this.reconciler =
                 new NodeReconciler(
                         reporter,

@@ -12,6 +12,8 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import weave.core.policy.AddressPrefix;
+import weave.core.policy.Direction;
+import weave.core.policy.Policies;
 import weave.core.policy.Workload;
 import weave.kernel.endpoint.DomainStatus;
 import weave.kernel.endpoint.DomainStatus.Counts;
@@ -23,8 +25,8 @@ import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
 
 /**
- * Turns the kernel's counters of DNS learning into findings and metrics. It polls only while a rule
- * has a domain name. Thread-safe.
+ * Turns the kernel's counters of DNS learning into findings and metrics. It polls only while ports
+ * may read DNS answers. Thread-safe.
  */
 public final class DomainWatch implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -45,6 +47,9 @@ public final class DomainWatch implements AutoCloseable {
     private Optional<String> unsupported = Optional.empty();
     private boolean isNeeded;
 
+    /** The enforced and the audited ones. */
+    private Policies policies = Policies.NONE;
+
     /** Whether the kernel's counters may still hold what an earlier daemon has reported. */
     private boolean areCountsInherited = true;
 
@@ -53,7 +58,8 @@ public final class DomainWatch implements AutoCloseable {
         LEARNED,
         UNTRUSTED,
         INCOMPLETE,
-        EVICTED;
+        EVICTED,
+        EVICTED_STANDBY;
 
         private long in(Counts counts) {
             return switch (this) {
@@ -61,6 +67,7 @@ public final class DomainWatch implements AutoCloseable {
                 case UNTRUSTED -> counts.untrustedQueries();
                 case INCOMPLETE -> counts.incompleteAnswers();
                 case EVICTED -> counts.evicted();
+                case EVICTED_STANDBY -> counts.evictedStandby();
             };
         }
     }
@@ -79,7 +86,8 @@ public final class DomainWatch implements AutoCloseable {
     /** Called after each change of the enforced policies. Does not block. */
     synchronized void follow(PolicyState state, Set<AddressPrefix> resolvers) {
         boolean wasNeeded = isNeeded;
-        isNeeded = state.policies().hasDomainNames();
+        isNeeded = state.readsNames();
+        policies = state.audit().ifEnforced();
         localByPort = state.localByPort();
         trusted = resolvers;
         if (!isNeeded) {
@@ -107,7 +115,7 @@ public final class DomainWatch implements AutoCloseable {
         if (!isNeeded) {
             return;
         }
-        unsupported = status.unsupported();
+        unsupported = status.unsupported().filter(_ -> policies.hasDomainNames());
         if (!areCountsInherited) {
             status.counts().forEach(this::addIncreases);
         }
@@ -151,7 +159,8 @@ public final class DomainWatch implements AutoCloseable {
         for (Counter counter : Counter.values()) {
             Map<String, Finding> byName = new TreeMap<>();
             localByPort.forEach((port, workload) -> {
-                if (lastSeenNanos.containsKey(new Event(counter, port))) {
+                if (lastSeenNanos.containsKey(new Event(counter, port))
+                        && policies.side(workload, Direction.EGRESS).hasDomainNames()) {
                     finding(counter, workload.fullName(), lastCounts.get(port))
                             .ifPresent(one -> byName.put(one.subject(), one));
                 }
@@ -163,7 +172,7 @@ public final class DomainWatch implements AutoCloseable {
 
     private Optional<Finding> finding(Counter counter, String container, Counts counts) {
         return switch (counter) {
-            case LEARNED -> Optional.empty();
+            case LEARNED, EVICTED_STANDBY -> Optional.empty();
             case UNTRUSTED ->
                     counts.lastUntrusted()
                             .filter(server -> !trusted.contains(server))

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import weave.core.policy.Direction;
 import weave.core.policy.Judgement;
@@ -47,6 +48,7 @@ public final class DropWatch implements AutoCloseable {
     private static final int REASONS_MAX = 200;
 
     private final Supplier<List<Drop>> drops;
+    private final LongSupplier total;
     private final Supplier<PolicyState> state;
     private final EventStream stream = new EventStream();
     private final Map<CounterKey, Long> lastCounts = new HashMap<>();
@@ -55,6 +57,9 @@ public final class DropWatch implements AutoCloseable {
     private final SpoofedDrops spoofed;
     private final Task task = new Task("policy drops", this::pollIfDue).every(INTERVAL);
     private int intervals;
+
+    /** The packets in all reports so far. */
+    private long reported;
 
     /** Identifies one of the kernel's drop counters. */
     private record CounterKey(Drop withoutCounts) {
@@ -77,14 +82,17 @@ public final class DropWatch implements AutoCloseable {
     public record Blocked(String protocol, int port) {}
 
     /**
+     * @param total the number of all drops, also of kinds that the kernel has evicted
      * @param portNames the name of the link with an index; empty if it is gone
      */
     public DropWatch(
             Supplier<List<Drop>> drops,
+            LongSupplier total,
             Supplier<PolicyState> state,
             IntFunction<Optional<String>> portNames) {
         this.spoofed = new SpoofedDrops(System::nanoTime, portNames);
         this.drops = drops;
+        this.total = total;
         this.state = state;
     }
 
@@ -121,6 +129,8 @@ public final class DropWatch implements AutoCloseable {
     /** Reads the kernel's counters once. */
     synchronized void poll() {
         try {
+            // First, so that each packet in it is in a counter unless that was evicted.
+            long all = total.getAsLong();
             Map<CounterKey, Long> now = new HashMap<>();
             Map<Drop, Long> increases = new LinkedHashMap<>();
             for (Drop drop : drops.get()) {
@@ -138,8 +148,25 @@ public final class DropWatch implements AutoCloseable {
             if (!increases.isEmpty()) {
                 report(increases, state.get());
             }
+            reported += increases.values().stream().mapToLong(Long::longValue).sum();
+            if (all > reported) {
+                reportEvicted(all - reported);
+                reported = all;
+            }
         } catch (LinuxException refused) {
             LOG.log(Level.DEBUG, "cannot read the drop counters: {0}", refused.getMessage());
+        }
+    }
+
+    private void reportEvicted(long packets) {
+        byPolicy.merge("policies, of too many kinds to list", packets, Long::sum);
+        byPort.merge(new Blocked("unknown", 0), packets, Long::sum);
+        if (stream.isRead()) {
+            stream.offer(
+                    "drop",
+                    "blocked "
+                            + Plural.count(packets, "more packet")
+                            + ", of too many kinds to list");
         }
     }
 

@@ -17,6 +17,7 @@ import weave.core.policy.AddressPrefix;
 import weave.core.policy.Workload;
 import weave.kernel.endpoint.LearnedName;
 import weave.kernel.endpoint.PolicyEnforcer;
+import weave.kernel.endpoint.WatchedNames;
 import weave.kernel.link.Links;
 import weave.linux.LinuxException;
 import weave.tools.daemon.findings.Finding;
@@ -225,7 +226,7 @@ public final class PolicyControl implements AutoCloseable {
         }
         findings = plan.findings();
         state = plan.enforced(refusal, began);
-        sources.forEach(source -> source.applied(state.policies()));
+        sources.forEach(source -> source.applied(state.audit().ifEnforced()));
         afterApply.accept(state, plan.resolvers().addresses());
     }
 
@@ -244,9 +245,11 @@ public final class PolicyControl implements AutoCloseable {
         try {
             enforcer.sources(plan.sources(sourceTable));
             enforcer.resolvers(plan.resolvers());
+            enforcer.watch(plan.watched());
             enforcer.enforce(plan.tables(), plan.subjects());
             return Optional.empty();
         } catch (LinuxException refused) {
+            enforcer.watch(WatchedNames.NONE);
             enforcer.enforce(plan.tables().closed(), plan.subjects());
             String message =
                     "the kernel rejected the policies, so all isolated containers are blocked: "
@@ -276,9 +279,13 @@ public final class PolicyControl implements AutoCloseable {
 
     /** The problems with the policies. */
     public List<Finding> findings() {
-        return Stream.concat(
+        List<String> olderHosts =
+                sources.stream().flatMap(source -> source.hostsWithoutAudit().stream()).toList();
+        return Stream.of(
                         sources.stream().flatMap(source -> source.findings().stream()),
-                        findings.stream())
+                        findings.stream(),
+                        state.audit().finding(olderHosts).stream())
+                .flatMap(all -> all)
                 .toList();
     }
 

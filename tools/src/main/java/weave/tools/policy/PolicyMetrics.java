@@ -49,6 +49,11 @@ public final class PolicyMetrics implements MetricGroup {
                     "weave_policy_dns_evicted_addresses_total",
                     "Unexpired addresses evicted from a full table.");
 
+    private static final Series EVICTED_STANDBY =
+            Series.counter(
+                    "weave_policy_dns_evicted_standby_total",
+                    "Unexpired addresses evicted from those kept for audited or edited policies.");
+
     private final Supplier<Snapshot> numbers;
 
     /** The values at one moment. */
@@ -87,5 +92,8 @@ public final class PolicyMetrics implements MetricGroup {
         samples.add(UNTRUSTED, now.domains().getOrDefault(DomainWatch.Counter.UNTRUSTED, 0L));
         samples.add(INCOMPLETE, now.domains().getOrDefault(DomainWatch.Counter.INCOMPLETE, 0L));
         samples.add(EVICTED, now.domains().getOrDefault(DomainWatch.Counter.EVICTED, 0L));
+        samples.add(
+                EVICTED_STANDBY,
+                now.domains().getOrDefault(DomainWatch.Counter.EVICTED_STANDBY, 0L));
     }
 }

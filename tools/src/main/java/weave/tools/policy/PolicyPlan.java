@@ -25,11 +25,14 @@ import weave.core.policy.Selector;
 import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
 import weave.kernel.endpoint.Resolvers;
+import weave.kernel.endpoint.WatchedNames;
 import weave.kernel.endpoint.maps.Sources;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.policy.file.AuditedPolicies;
 import weave.tools.policy.file.PolicyNamespaces;
 import weave.tools.policy.file.Quarantine;
 import weave.tools.policy.report.OutsiderFindings;
+import weave.tools.policy.report.PolicyAudit;
 import weave.tools.policy.report.PolicyState;
 import weave.tools.policy.report.PolicyStatus;
 import weave.tools.policy.report.ServiceFindings;
@@ -56,6 +59,8 @@ final class PolicyPlan {
     private final Network network;
     private final PolicyTables tables;
     private final TrustedResolvers trusted;
+    private final PolicyAudit audit;
+    private final WatchedNames watched;
 
     /**
      * @param occupants by their ports
@@ -87,13 +92,40 @@ final class PolicyPlan {
         tables = PolicyCompiler.compile(policies, localByPort.values(), network);
         localByPort.forEach((port, one) -> subjects.put(port, sidesOf(one)));
         unknown.forEach(one -> subjects.put(one.port(), sidesOfUnknown(one)));
+        audit =
+                desired.audited().isEmpty()
+                        ? PolicyAudit.none(policies)
+                        : audit(desired, localNamespaces, labels);
+        watched = audit.watched(localByPort);
         trusted =
-                policies.hasDomainNames()
+                audit.ifEnforced().hasDomainNames() || !watched.ports().isEmpty()
                         ? sources.stream()
                                 .flatMap(one -> one.resolvers(network).stream())
                                 .findFirst()
                                 .orElse(TrustedResolvers.NONE)
                         : TrustedResolvers.NONE;
+    }
+
+    /** Too many peers would block the containers, so the audit reports that. */
+    private PolicyAudit audit(
+            PolicySource.Snapshot desired,
+            Set<String> localNamespaces,
+            Map<String, Map<String, String>> labels) {
+        AuditedPolicies audited = desired.audited();
+        List<NamespacePolicy> plain =
+                Quarantine.expand(audited.andPolicies(desired.policies()), localNamespaces);
+        List<TieredPolicy> tiered = audited.andTiered(desired.tiered());
+        if (PeerLimit.isExceeded(plain, tiered, labels, localByPort.values())) {
+            plain = plain.stream().map(PeerLimit::withoutRules).toList();
+            tiered = tiered.stream().map(PolicyPlan::denyingAll).toList();
+        }
+        return new PolicyAudit(
+                audited.names(),
+                Policies.of(
+                        audited.tiered(),
+                        Quarantine.expand(audited.policies(), localNamespaces),
+                        labels),
+                Policies.of(tiered, plain, labels));
     }
 
     /** Merges the sources, and lists the workloads: local ones first. */
@@ -230,7 +262,13 @@ final class PolicyPlan {
 
     /** The owners of source addresses, including those of the trusted resolvers. */
     Sources sources(SourceOwners.Table owners) {
-        return trusted.protect(owners.build(localByPort, unknown, workloads, network.nodes()));
+        Sources owned = owners.build(localByPort, unknown, workloads, network.nodes());
+        // Names that are learned during an audit allow connections afterwards.
+        return audit.ifEnforced().hasDomainNames() ? trusted.protect(owned) : owned;
+    }
+
+    WatchedNames watched() {
+        return watched;
     }
 
     Resolvers resolvers() {
@@ -265,6 +303,7 @@ final class PolicyPlan {
                         network,
                         refusal.isEmpty() ? tables : tables.closed(),
                         subjects,
-                        host.filter(HostBehaviour::keepsClientAddresses).isPresent()));
+                        host.filter(HostBehaviour::keepsClientAddresses).isPresent()),
+                audit);
     }
 }

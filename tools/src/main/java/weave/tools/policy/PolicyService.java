@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
@@ -31,6 +32,7 @@ import weave.tools.policy.report.PolicyReport;
 import weave.tools.policy.report.PolicyRoutes;
 import weave.tools.policy.report.PolicyState;
 import weave.tools.policy.report.PolicyStatus;
+import weave.tools.policy.report.Shortfalls;
 import weave.tools.policy.source.HostGroups;
 import weave.tools.policy.source.HostSource;
 import weave.tools.policy.source.InheritedPods;
@@ -108,6 +110,7 @@ public final class PolicyService implements Service, WorkloadListener {
         drops =
                 new DropWatch(
                         enforcer::drops,
+                        () -> enforcer.pressure().blocked(),
                         control::state,
                         index -> registry.host().snapshot().link(index).map(Link::name));
         domains = new DomainWatch(enforcer::domainStatus, System::nanoTime);
@@ -300,10 +303,16 @@ public final class PolicyService implements Service, WorkloadListener {
         return control.state();
     }
 
+    /** Why this host cannot enforce some policies as written, by their names. Does not block. */
+    public Map<String, Finding> shortfalls() {
+        return Shortfalls.of(control.state(), domains.findings());
+    }
+
     /** The domain names that local containers have resolved. */
     public LearnedNames learnedNames() {
         return new LearnedNames(
                 control::learnedNames,
+                enforcer::latestName,
                 () -> enforcer.domainStatus().unsupported(),
                 this::egressFindings);
     }

@@ -61,6 +61,7 @@ record PolicyServices(
                                     workloads,
                                     loop);
                         });
+        policy.ifPresent(sources::warnAbout);
         services.add(
                 NetworkPolicyService.NAME,
                 () ->

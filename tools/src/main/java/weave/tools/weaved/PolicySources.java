@@ -19,6 +19,7 @@ import weave.tools.kubernetes.setup.KubernetesOptions;
 import weave.tools.mesh.hosts.HostService;
 import weave.tools.policy.NodeEgressOptions;
 import weave.tools.policy.PolicyOptions;
+import weave.tools.policy.PolicyService;
 import weave.tools.policy.PolicySettings;
 import weave.tools.policy.file.PolicyException;
 import weave.tools.policy.network.EnforcedFile;
@@ -42,6 +43,9 @@ final class PolicySources {
     private final StateStore store;
     private final HostService hosts;
     private final Optional<ClusterWatches> watches;
+
+    /** Set by {@link #cluster}. */
+    private Optional<ClusterPolicies> clusterPolicies = Optional.empty();
 
     /** Set by {@link #nodes}, before any source begins. */
     private Optional<ClusterNodes> clusterNodes = Optional.empty();
@@ -80,9 +84,16 @@ final class PolicySources {
         ClusterWatches shared = watches.orElseThrow();
         ClusterPolicies policies =
                 new ClusterPolicies(shared.api(), shared.services(), shared.pods());
+        clusterPolicies = Optional.of(policies);
         PodAddresses addresses =
                 new PodAddresses(workloads, pod -> policies.nodeOf(pod).flatMap(this::peerOn));
         return policies.savingTiersIn(store).joinedBy(addresses::join);
+    }
+
+    /** Has the cluster's policies get an event if they are not enforced as written. */
+    void warnAbout(PolicyService service) {
+        clusterPolicies.ifPresent(
+                all -> watches.orElseThrow().warnBy(() -> all.warnings(service.shortfalls())));
     }
 
     List<Workload> nodePods() throws IOException {

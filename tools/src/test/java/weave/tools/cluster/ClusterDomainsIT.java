@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -135,6 +136,55 @@ class ClusterDomainsIT {
     void shouldAllowOnlyOwnAnswersWhenWeavedTranslatesTheService() throws Exception {
         daemons.useTranslation(true);
         check(client, FEW);
+    }
+
+    @Test
+    void shouldAllowTheNameWhenAnExternalNameServiceLeadsToIt() throws Exception {
+        space.kubectl("create service externalname db --external-name=" + EVERY_QUERY);
+        String service = "db." + space.name() + ".svc.cluster.local";
+
+        List<InetAddress> addresses = new ArrayList<>();
+        Await.until(
+                "CoreDNS knows the service",
+                Endpoint.SOON,
+                () -> {
+                    try {
+                        return addresses.addAll(client.resolve(service, A));
+                    } catch (Exception e) {
+                        throw new AssertionError(e);
+                    }
+                });
+
+        client.assertAllowedAtOnce(addresses);
+    }
+
+    @Test
+    void shouldTellTheAuthorByAnEventWhenAPolicyIsNotEnforcedAsWritten() {
+        cluster.applyOnServer(
+                TieredPolicies.yaml(
+                        "by-name",
+                        """
+                        tier: Admin
+                        priority: 2
+                        subject: {namespaces: {matchLabels: {nobody: here}}}
+                        egress: [{action: Deny, to: [{domainNames: [tracker.sites.test]}]}]
+                        """));
+        try {
+            cluster.kubectl("annotate clusternetworkpolicy by-name weaved.org/mode=Audit");
+            Supplier<String> description =
+                    () -> cluster.kubectl("describe clusternetworkpolicy by-name");
+            Await.until(
+                    description,
+                    Endpoint.SOON,
+                    () ->
+                            description
+                                    .get()
+                                    .matches(
+                                            "(?s)(?=.*supported only with Accept)(?=.*expected"
+                                                    + " audit or enforce).*"));
+        } finally {
+            cluster.kubectl("delete clusternetworkpolicy by-name");
+        }
     }
 
     @Test

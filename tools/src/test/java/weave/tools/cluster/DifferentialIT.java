@@ -19,7 +19,8 @@ import weave.tools.hosts.BulkStreams;
 /**
  * Real connections, {@code weave policy explain} and an independent model must agree. Each round
  * changes pods and services. For each address family it then replaces the policies of all tiers and
- * compares random connections, with payloads of random lengths.
+ * compares random connections, with payloads of random lengths. Further policies are audited
+ * meanwhile, and then enforced.
  */
 @InCluster
 @Tag("policy")
@@ -105,6 +106,8 @@ class DifferentialIT {
                     new RandomWorkloads(dice, deployment.namespaceNames(), deployment.nodes());
             ProbeClients clients = new ProbeClients(deployment::networkNamespace);
             Comparison comparison = new Comparison(daemons, clients, servers, payloads);
+            AuditRound audit = new AuditRound(cluster, daemons, deployment, marker);
+            Dice auditDice = new Dice(seed + 1);
             Scenario next = workloads.first();
             daemons.use(mode);
             for (Setup setup : SETUPS) {
@@ -115,13 +118,17 @@ class DifferentialIT {
                     for (Scenario deployed : byFamily) {
                         Scenario scenario = new RandomPolicies(dice, deployed).create();
                         deployment.applyPolicies(scenario);
+                        audit.begin(
+                                scenario, new RandomPolicies(auditDice, scenario).createFurther());
                         marker.awaitWithTiers();
 
                         List<Probe> probes =
                                 new RandomProbes(dice, scenario).create(CONNECTIONS_PER_ROUND);
                         String context = setup + ", round " + round;
                         BooleanSupplier tookPath = prepare(mode, daemons, deployment);
+                        audit.newFlows();
                         comparison.check(context, scenario, probes);
+                        audit.end(context, probes);
                         Family family = scenario.family();
                         if (mode.carries(family)) {
                             assertTrue(
@@ -133,6 +140,7 @@ class DifferentialIT {
                 }
             }
             comparison.assertEveryKindWasCompared();
+            audit.assertEveryOutcomeWasCompared();
         }
     }
 

@@ -1,6 +1,7 @@
 package weave.tools.cluster;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +34,19 @@ final class Manifests {
         scenario.policies().forEach(policy -> items.add(policy(policy)));
         scenario.tiers().policies().forEach(policy -> items.add(policy(policy)));
         scenario.tiers().nodeLabels().forEach((name, labels) -> items.add(node(name, labels)));
+        return list(items);
+    }
+
+    /** The policies of both kinds, with a value of the annotation for audit mode. */
+    static String policiesInMode(Scenario scenario, String mode) {
+        List<Object> items = new ArrayList<>();
+        scenario.policies().forEach(policy -> items.add(policy(policy)));
+        scenario.tiers().policies().forEach(policy -> items.add(policy(policy)));
+        items.replaceAll(item -> {
+            ObjectNode object = JSON.valueToTree(item);
+            object.withObject("/metadata/annotations").put("weaved.org/mode", mode);
+            return object;
+        });
         return list(items);
     }
 

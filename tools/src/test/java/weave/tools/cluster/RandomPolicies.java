@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import weave.tools.cluster.PolicyModel.AllPorts;
 import weave.tools.cluster.PolicyModel.Direction;
 import weave.tools.cluster.PolicyModel.IpBlock;
@@ -53,6 +54,30 @@ final class RandomPolicies {
             }
         }
         return scenario.withPolicies(policies, tiers());
+    }
+
+    /** A few further policies, whose names and priorities differ from the scenario's. */
+    Scenario createFurther() {
+        String namespace = dice.pick(List.copyOf(scenario.namespaces().keySet()));
+        Set<Integer> used =
+                scenario.tiers().policies().stream()
+                        .map(TierModel.Policy::priority)
+                        .collect(Collectors.toSet());
+        List<TierModel.Policy> tiered =
+                tiers().policies().stream()
+                        .filter(one -> !used.contains(one.priority()))
+                        .limit(2)
+                        .map(one ->
+                                new TierModel.Policy(
+                                        "audited-" + one.name(),
+                                        one.tier(),
+                                        one.priority(),
+                                        one.subject(),
+                                        one.rules()))
+                        .toList();
+        return scenario.withPolicies(
+                List.of(new Policy(namespace, "audited", podSelector(), rules())),
+                new TierModel(tiered, scenario.tiers().nodeLabels()));
     }
 
     private TierModel tiers() {

@@ -35,7 +35,7 @@ final class ConnectionTableMonitorTest {
 
     @Test
     void shouldLogTheFindingOnceWhenConnectionsFindNoRoom() {
-        pressure = new TablePressure(0, 0, 1, 0);
+        pressure = new TablePressure(0, 0, 1, 0, 0, 0);
         try (CapturedLog log = new CapturedLog()) {
             runFor(Duration.ofMinutes(6), Duration.ZERO);
 

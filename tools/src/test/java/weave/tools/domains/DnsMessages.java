@@ -20,6 +20,7 @@ public final class DnsMessages {
     public static final int A = 1;
     public static final int AAAA = 28;
 
+    private static final int CNAME = 5;
     private static final int HEADER = 12;
 
     private DnsMessages() {}
@@ -35,12 +36,28 @@ public final class DnsMessages {
 
     /** A NOERROR response with these addresses, whatever the question's type. */
     public static byte[] answer(byte[] query, List<InetAddress> addresses, int ttl) {
+        return answer(query, List.of(), addresses, ttl);
+    }
+
+    /** The same after a chain of CNAME records with these targets. */
+    static byte[] answer(byte[] query, List<String> targets, List<InetAddress> addresses, int ttl) {
         int end = afterName(query, HEADER) + 4;
-        ByteBuffer bytes = ByteBuffer.allocate(end + 28 * addresses.size()).put(query, 0, end);
-        bytes.putShort(2, (short) 0x8180).putShort(6, (short) addresses.size()).putInt(8, 0);
+        ByteBuffer bytes =
+                ByteBuffer.allocate(end + 268 * targets.size() + 28 * addresses.size())
+                        .put(query, 0, end);
+        bytes.putShort(2, (short) 0x8180)
+                .putShort(6, (short) (targets.size() + addresses.size()))
+                .putInt(8, 0);
+        int owner = HEADER;
+        for (String target : targets) {
+            bytes.putShort((short) (0xC000 | owner)).putShort((short) CNAME).putShort((short) 1);
+            bytes.putInt(ttl).putShort((short) (target.length() + 2));
+            owner = bytes.position();
+            bytes.put(query(0, target, A), HEADER, target.length() + 2);
+        }
         for (InetAddress address : addresses) {
             byte[] data = address.getAddress();
-            bytes.putShort((short) (0xC000 | HEADER)).putShort((short) typeOf(address));
+            bytes.putShort((short) (0xC000 | owner)).putShort((short) typeOf(address));
             bytes.putShort((short) 1).putInt(ttl).putShort((short) data.length).put(data);
         }
         return Arrays.copyOf(bytes.array(), bytes.position());

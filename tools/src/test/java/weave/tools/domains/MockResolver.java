@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -22,6 +23,7 @@ public final class MockResolver implements AutoCloseable {
     public static final String CHANGING_RANGE = "198.19.0.0/16";
 
     private final Map<String, Records> names = new ConcurrentHashMap<>();
+    private final Map<String, String> aliases = new ConcurrentHashMap<>();
     private final DatagramSocket udp;
     private final Acceptor tcp;
 
@@ -50,6 +52,12 @@ public final class MockResolver implements AutoCloseable {
         return this;
     }
 
+    /** Makes a name a CNAME for another, which may be one too. */
+    public MockResolver alias(String name, String target) {
+        aliases.put(name, target);
+        return this;
+    }
+
     /** Gives a name another address of {@link #CHANGING_RANGE} every second. */
     public MockResolver changeEverySecond(String name) {
         long began = System.nanoTime();
@@ -74,12 +82,14 @@ public final class MockResolver implements AutoCloseable {
     }
 
     private byte[] respond(byte[] query) {
-        Records records = names.getOrDefault(DnsMessages.name(query), new Records(0, List::of));
+        List<String> chain =
+                Stream.iterate(DnsMessages.name(query), Objects::nonNull, aliases::get).toList();
+        Records records = names.getOrDefault(chain.getLast(), new Records(0, List::of));
         List<InetAddress> addresses =
                 records.addresses.get().stream()
                         .filter(one -> DnsMessages.typeOf(one) == DnsMessages.type(query))
                         .toList();
-        return DnsMessages.answer(query, addresses, records.ttl);
+        return DnsMessages.answer(query, chain.subList(1, chain.size()), addresses, records.ttl);
     }
 
     private void serveUdp() {

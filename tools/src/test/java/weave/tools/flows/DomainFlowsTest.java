@@ -174,4 +174,21 @@ class DomainFlowsTest {
         assertFalse(new String(json, StandardCharsets.UTF_8).contains("domain"));
         assertEquals(report, FlowJson.read(json));
     }
+
+    @Test
+    void shouldShowTheLatestNameUnlessAnAllowedOneHasExpiredWhenAFlowIsDenied() {
+        host.resolvedLast(SERVER, "other.net", 60);
+        record(SERVER, 1, true);
+        host.resolved(SERVER, new LearnedName("a.example.com", -100));
+        record(SERVER, 1, true);
+        host.resolvedLast(SERVER, "a.example.com", -100);
+        record(SERVER, 1, true);
+
+        assertEquals(List.of("a.example.com[closed]1", "other.net[closed]2"), recorded());
+        history.after(0)
+                .forEach(one ->
+                        assertEquals(
+                                one.key().domain().startsWith("a."),
+                                one.key().remarks().isAnswerExpired()));
+    }
 }

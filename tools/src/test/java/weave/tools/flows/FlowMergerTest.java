@@ -23,6 +23,7 @@ import weave.tools.flows.model.Flow.Verdict;
 import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowQuery;
+import weave.tools.flows.model.FlowRemarks;
 import weave.tools.flows.model.FlowReport;
 import weave.tools.flows.model.Gateways;
 import weave.tools.support.http.RefusalException;
@@ -289,5 +290,20 @@ class FlowMergerTest {
             }
         }
         assertTrue(refused > 0 && refused < 3000, refused + " refused");
+    }
+
+    @Test
+    void shouldCountEachConnectionOnceWhenTheServersAuditWouldDenySome() throws IOException {
+        FlowRemarks audit = new FlowRemarks(Verdict.DENIED_AT_INGRESS, List.of("shop/next"), false);
+        sent(WEB, 80, 5);
+        received(WEB, 80, 3);
+        inbound.add(flow(WEB, 80, Verdict.ALLOWED, 2).withRemarks(audit));
+
+        for (String query : List.of("", "to=shop/sql")) {
+            assertEquals("shop/web-1 2, shop/web-1 3", summary(query));
+            assertEquals(
+                    List.of(audit, FlowRemarks.NONE),
+                    merge(query).stream().map(Flow::remarks).toList());
+        }
     }
 }

@@ -186,7 +186,8 @@ final class BoundaryLab implements AutoCloseable {
                         .map(InetAddress::getHostAddress)
                         .toArray(String[]::new);
         keep(new MockResolver(stranger.namespace(), stranger.address()))
-                .set(BoundaryPolicies.NAME, DAY_SECONDS, addresses);
+                .set(BoundaryPolicies.NAME, DAY_SECONDS, addresses)
+                .alias(BoundaryPolicies.ALIAS, BoundaryPolicies.NAME);
         texts = new BoundaryPolicies(isolated, friend, denied, jailed, resolving);
         Files.writeString(policies, texts.networkPolicies());
         jailed.awaitCutOffFrom(isolated, Host.SOON);
@@ -202,7 +203,7 @@ final class BoundaryLab implements AutoCloseable {
         Files.writeString(policies, texts.networkPolicies() + (isOn ? texts.tiers() : ""));
         Await.until("other policies", Host.SOON, () -> host.metric("weave_policies") != before);
         if (isOn) {
-            named.resolve(BoundaryPolicies.NAME, DnsMessages.A);
+            named.resolve(BoundaryPolicies.ALIAS, DnsMessages.A);
             named.resolve(BoundaryPolicies.NAME, DnsMessages.AAAA);
         }
     }

@@ -5,6 +5,9 @@ record BoundaryPolicies(
         Container isolated, Container friend, Container denied, Container jailed, Container named) {
     static final String NAME = "receivers.test";
 
+    /** No rule has this name. The IPv4 addresses are resolved through it. */
+    static final String ALIAS = "alias.test";
+
     String networkPolicies() {
         return """
         apiVersion: networking.k8s.io/v1

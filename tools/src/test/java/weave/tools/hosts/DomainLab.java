@@ -46,6 +46,7 @@ final class DomainLab implements AutoCloseable {
     private final MockSites sites;
     private final Path file;
     private String[] flags = {};
+    private int edits;
 
     DomainLab(Lab lab, Host host) throws Exception {
         this.lab = lab;
@@ -104,6 +105,16 @@ final class DomainLab implements AutoCloseable {
                 .formatted(CONTROL, byName);
     }
 
+    /** The same policy under another name, and only audited. */
+    static String auditing(String... names) {
+        return "---\n"
+                + allowing(names)
+                        .replace(
+                                "{name: egress}",
+                                "{name: audited, annotations: {weaved.org/mode: audit}}")
+                        .replace("priority: 10", "priority: 5");
+    }
+
     /** A further policy that allows nothing new; it changes the number of policies. */
     static String unrelated(String name) {
         return """
@@ -142,6 +153,17 @@ final class DomainLab implements AutoCloseable {
         Path next = Files.writeString(file.resolveSibling("next.yaml"), policies);
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         Await.until(count + " policies", Host.SOON, () -> host.metric("weave_policies") == count);
+    }
+
+    /** Replaces the policies by any others, and waits until they are in effect. */
+    void edit(String policies) throws IOException {
+        String marker = "edit-" + ++edits;
+        String audited =
+                unrelated(marker)
+                        .replace(marker, marker + ", annotations: {weaved.org/mode: audit}");
+        Path next = Files.writeString(file.resolveSibling("next.yaml"), policies + audited);
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        Await.until(marker, Host.SOON, () -> host.get("/policy").contains(marker + "\n"));
     }
 
     /** Attaches a container whose gateway and DNS server are the host. */

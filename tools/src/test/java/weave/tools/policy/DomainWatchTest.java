@@ -61,7 +61,7 @@ final class DomainWatchTest {
     }
 
     private void count(long each) {
-        var counts = new DomainStatus.Counts(each, each, Optional.of(SERVER), each, each);
+        var counts = new DomainStatus.Counts(each, each, Optional.of(SERVER), each, each, each);
         status = new DomainStatus(Optional.empty(), Map.of(PORT, counts));
         watch.poll();
     }

@@ -22,7 +22,8 @@ class DropWatchTest {
             Texts.state(
                     Texts.policies(CLOSED, ALSO_CLOSED),
                     Texts.workload("shop", "web", "10.32.0.1"));
-    private final DropWatch watch = new DropWatch(() -> drops, () -> state, _ -> Optional.empty());
+    private final DropWatch watch =
+            new DropWatch(() -> drops, () -> 0, () -> state, _ -> Optional.empty());
 
     private static Drop drop(int port, Direction way, int protocol, int destination, long packets) {
         return new Drop(
@@ -103,11 +104,29 @@ class DropWatchTest {
                             }
                             return List.of(drop(7, Direction.INGRESS, 6, 80, 1));
                         },
+                        () -> 0,
                         () -> state,
                         _ -> Optional.empty());
         other.poll();
         refuses[0] = false;
         other.poll();
         assertEquals(1, other.byPort().size());
+    }
+
+    @Test
+    void shouldCountThePacketsOnceWhenTheKernelHasEvictedTheirKinds() {
+        DropWatch other =
+                new DropWatch(
+                        () -> List.of(drop(7, Direction.INGRESS, 6, 80, 3)),
+                        () -> 10,
+                        () -> state,
+                        _ -> Optional.empty());
+
+        other.poll();
+        other.poll();
+
+        assertEquals(
+                Map.of("shop/closed, shop/too", 3L, "policies, of too many kinds to list", 7L),
+                other.byPolicy());
     }
 }

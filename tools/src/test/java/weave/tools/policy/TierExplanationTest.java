@@ -107,7 +107,9 @@ class TierExplanationTest {
                 leaves(OUTSIDE, "443"));
         assertEquals("", notes("web", OUTSIDE, "443"));
         assertEquals("no, by Baseline policy closed, rule rest", leaves(OUTSIDE, "80"));
-        assertEquals("", notes("web", OUTSIDE, "80"));
+        assertEquals(
+                "the source has resolved it as a\\027\\032b.example.com",
+                notes("web", OUTSIDE, "80"));
         assertTrue(explain("web", OUTSIDE, "").contains(": passes: TCP/443\n"));
     }
 
@@ -218,7 +220,7 @@ class TierExplanationTest {
             host.tier("Admin", "a" + port, denyPort(port));
             drops.add(drop("10.32.0.2", port));
         }
-        DropWatch watch = new DropWatch(() -> drops, host::state, _ -> Optional.empty());
+        DropWatch watch = new DropWatch(() -> drops, () -> 0, host::state, _ -> Optional.empty());
         watch.poll();
         assertEquals(50, watch.byPolicy().get("other policies"));
     }
@@ -238,7 +240,8 @@ class TierExplanationTest {
 
     private Set<String> dropReasons(String to, int port) {
         DropWatch watch =
-                new DropWatch(() -> List.of(drop(to, port)), host::state, _ -> Optional.empty());
+                new DropWatch(
+                        () -> List.of(drop(to, port)), () -> 0, host::state, _ -> Optional.empty());
         watch.poll();
         return watch.byPolicy().keySet();
     }

@@ -50,6 +50,7 @@ public final class TieredHost {
     private final List<NamespacePolicy> plain = new ArrayList<>();
     private final Map<AddressPrefix, List<LearnedName>> learned = new HashMap<>();
     private final List<Finding> findings = new ArrayList<>();
+    private final Map<AddressPrefix, LearnedName> latest = new HashMap<>();
     private Optional<String> unsupported = Optional.empty();
 
     public static AddressPrefix address(String text) {
@@ -87,6 +88,11 @@ public final class TieredHost {
         findings.add(finding);
     }
 
+    /** The last name of an address, whether or not a rule has it. */
+    public void resolvedLast(String address, String name, int secondsLeft) {
+        latest.put(address(address), new LearnedName(name, secondsLeft));
+    }
+
     void cannotLearn(String reason) {
         unsupported = Optional.of(reason);
     }
@@ -95,6 +101,8 @@ public final class TieredHost {
         return new LearnedNames(
                 (port, address) ->
                         port == PORT ? learned.getOrDefault(address, List.of()) : List.of(),
+                (port, address) ->
+                        port == PORT ? Optional.ofNullable(latest.get(address)) : Optional.empty(),
                 () -> unsupported,
                 () -> findings);
     }

@@ -12,6 +12,8 @@ import java.util.StringJoiner;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
+import weave.tools.flows.model.FlowRemarks;
+import weave.tools.policy.source.ResolverSettings;
 import weave.tools.support.TerminalText;
 
 /** Prints flows in columns. Later calls continue the table, and may widen its columns. */
@@ -84,7 +86,7 @@ public final class FlowTable {
                 Long.toString(counts.failed()),
                 Long.toString(counts.packets()),
                 bytes(counts.bytes()),
-                verdict(flow) + gateways(flow));
+                verdict(flow) + remarks(flow.remarks()) + gateways(flow));
     }
 
     private static String destination(Flow flow) {
@@ -134,6 +136,18 @@ public final class FlowTable {
         return prefix < 0
                 ? Long.toString(bytes)
                 : String.format(Locale.ROOT, "%.1f%c", scaled, PREFIXES.charAt(prefix));
+    }
+
+    private static String remarks(FlowRemarks remarks) {
+        String side = remarks.audit() == Flow.Verdict.DENIED_AT_EGRESS ? "egress" : "ingress";
+        String by =
+                remarks.auditPolicies().isEmpty()
+                        ? ""
+                        : " by " + String.join(", ", remarks.auditPolicies());
+        return (remarks.wouldDeny() ? "; WOULD BE DENIED at " + side + by : "")
+                + (remarks.isAnswerExpired()
+                        ? " (its DNS answer has expired; see " + ResolverSettings.GRACE_FLAG + ")"
+                        : "");
     }
 
     private static String verdict(Flow flow) {

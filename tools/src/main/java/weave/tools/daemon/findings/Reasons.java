@@ -348,6 +348,9 @@ public final class Reasons {
     /** Warn: a container's table of resolved addresses overflowed. */
     public static final String DOMAIN_ADDRESSES_EVICTED = "DomainAddressesEvicted";
 
+    /** Warn: policies are only audited. It also names the hosts that would enforce them. */
+    public static final String POLICIES_AUDITED = "PoliciesAudited";
+
     // Addresses
     // See docs/operating/addresses.md.
 

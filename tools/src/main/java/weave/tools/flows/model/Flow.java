@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param policies that decided; empty if none selects either end
  * @param firstSeen within the report's period, in milliseconds since the Unix epoch
  * @param domain the name under which the source had resolved the destination, if a domain rule
- *     matched it; otherwise empty
+ *     matched it, or if a policy has denied the flow or would; otherwise empty
  */
 public record Flow(
         FlowEnd source,
@@ -32,7 +32,8 @@ public record Flow(
         long firstSeen,
         long lastSeen,
         Gateways gateways,
-        String domain) {
+        String domain,
+        FlowRemarks remarks) {
     /** The port of a flow that sums the traffic beyond a limit, such as a port scan. */
     public static final int MANY_PORTS = -1;
 
@@ -70,7 +71,8 @@ public record Flow(
                 firstSeen,
                 lastSeen,
                 gateways,
-                "");
+                "",
+                FlowRemarks.NONE);
     }
 
     /** Without gateways. */
@@ -108,7 +110,7 @@ public record Flow(
     public Flow withEnds(FlowEnd client, FlowEnd server, Optional<FlowEnd> seenAs) {
         return new Flow(
                 client, server, seenAs, service, protocol, port, verdict, policies, counts,
-                firstSeen, lastSeen, gateways, domain);
+                firstSeen, lastSeen, gateways, domain, remarks);
     }
 
     public Flow withGateways(Gateways all) {
@@ -125,7 +127,8 @@ public record Flow(
                 firstSeen,
                 lastSeen,
                 all,
-                domain);
+                domain,
+                remarks);
     }
 
     /** With further gateways. */
@@ -152,7 +155,8 @@ public record Flow(
                 firstSeen,
                 lastSeen,
                 gateways,
-                domain);
+                domain,
+                remarks);
     }
 
     public Flow withDomain(String name) {
@@ -169,7 +173,31 @@ public record Flow(
                 firstSeen,
                 lastSeen,
                 gateways,
-                name);
+                name,
+                remarks);
+    }
+
+    public Flow withRemarks(FlowRemarks all) {
+        return new Flow(
+                source,
+                destination,
+                masqueradedAs,
+                service,
+                protocol,
+                port,
+                verdict,
+                policies,
+                counts,
+                firstSeen,
+                lastSeen,
+                gateways,
+                domain,
+                all);
+    }
+
+    /** Whether it is allowed only because a policy is audited. */
+    public boolean wouldBeDenied() {
+        return remarks.wouldDeny();
     }
 
     public Flow withCounts(FlowCounts totals, long first, long last) {
@@ -186,7 +214,8 @@ public record Flow(
                 first,
                 last,
                 gateways,
-                domain);
+                domain,
+                remarks);
     }
 
     /** Whether its ports, and perhaps one end, are unknown. */

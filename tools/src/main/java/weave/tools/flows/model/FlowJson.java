@@ -45,7 +45,7 @@ public final class FlowJson {
             List<Integer> inventory,
             Map<String, Map<String, String>> namespaces) {}
 
-    /** A flow. {@code deniedAt} is {@code egress} or {@code ingress}. */
+    /** A flow. {@code deniedAt} and {@code wouldDenyAt} are {@code egress} or {@code ingress}. */
     private record Row(
             int source,
             int destination,
@@ -64,7 +64,10 @@ public final class FlowJson {
             long lastSeen,
             List<Integer> enteredGateways,
             List<Integer> leftGateways,
-            String domain) {}
+            String domain,
+            String wouldDenyAt,
+            List<String> wouldDenyBy,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean answerExpired) {}
 
     private final Map<FlowEnd, Integer> indexes = new LinkedHashMap<>();
 
@@ -96,13 +99,23 @@ public final class FlowJson {
         return indexes.computeIfAbsent(end, _ -> indexes.size());
     }
 
+    private static String side(Flow.Verdict verdict) {
+        return switch (verdict) {
+            case ALLOWED -> "";
+            case DENIED_AT_EGRESS -> EGRESS;
+            case DENIED_AT_INGRESS -> "ingress";
+        };
+    }
+
+    private static Flow.Verdict verdict(String side) {
+        return switch (side) {
+            case "" -> Flow.Verdict.ALLOWED;
+            case EGRESS -> Flow.Verdict.DENIED_AT_EGRESS;
+            default -> Flow.Verdict.DENIED_AT_INGRESS;
+        };
+    }
+
     private Row row(Flow flow) {
-        String deniedAt =
-                switch (flow.verdict()) {
-                    case ALLOWED -> "";
-                    case DENIED_AT_EGRESS -> EGRESS;
-                    case DENIED_AT_INGRESS -> "ingress";
-                };
         FlowCounts counts = flow.counts();
         return new Row(
                 index(flow.source()),
@@ -112,7 +125,7 @@ public final class FlowJson {
                 flow.protocol(),
                 flow.port(),
                 flow.isDenied() ? "denied" : "allowed",
-                deniedAt,
+                side(flow.verdict()),
                 flow.policies(),
                 counts.connections(),
                 counts.failed(),
@@ -122,7 +135,10 @@ public final class FlowJson {
                 flow.lastSeen(),
                 flow.gateways().entered().stream().map(this::index).toList(),
                 flow.gateways().left().stream().map(this::index).toList(),
-                flow.domain());
+                flow.domain(),
+                side(flow.remarks().audit()),
+                flow.remarks().auditPolicies(),
+                flow.remarks().isAnswerExpired());
     }
 
     /**
@@ -154,12 +170,7 @@ public final class FlowJson {
     }
 
     private static Flow flow(Row row, List<FlowEnd> ends) {
-        Flow.Verdict verdict =
-                switch (row.deniedAt()) {
-                    case "" -> Flow.Verdict.ALLOWED;
-                    case EGRESS -> Flow.Verdict.DENIED_AT_EGRESS;
-                    default -> Flow.Verdict.DENIED_AT_INGRESS;
-                };
+
         return new Flow(
                 ends.get(row.source()),
                 ends.get(row.destination()),
@@ -167,7 +178,7 @@ public final class FlowJson {
                 row.service(),
                 row.protocol(),
                 row.port(),
-                verdict,
+                verdict(row.deniedAt()),
                 row.policies(),
                 new FlowCounts(row.connections(), row.failed(), row.packets(), row.bytes()),
                 row.firstSeen(),
@@ -175,6 +186,8 @@ public final class FlowJson {
                 new Gateways(
                         row.enteredGateways().stream().map(ends::get).toList(),
                         row.leftGateways().stream().map(ends::get).toList()),
-                row.domain());
+                row.domain(),
+                new FlowRemarks(
+                        verdict(row.wouldDenyAt()), row.wouldDenyBy(), row.answerExpired()));
     }
 }

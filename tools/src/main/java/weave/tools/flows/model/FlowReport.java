@@ -2,12 +2,13 @@ package weave.tools.flows.model;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The flows of the mesh in a period. Times are in milliseconds since the Unix epoch.
  *
  * @param from later than requested if no host has recorded for that long
- * @param flows denied ones first, then by bytes
+ * @param flows denied ones first, then those that would be, then by bytes
  * @param hosts how many hosts have reported flows
  * @param gaps the hosts whose flows are missing or incomplete
  * @param omitted how many flows exceeded the size of a report
@@ -27,4 +28,18 @@ public record FlowReport(
         Map<String, Map<String, String>> namespaces) {
     /** Why a host's flows are missing or incomplete. */
     public record Gap(String host, String reason) {}
+
+    /** The same report with only some of its flows. */
+    public FlowReport filter(Predicate<Flow> isWanted) {
+        return new FlowReport(
+                from,
+                to,
+                flows.stream().filter(isWanted).toList(),
+                hosts,
+                gaps,
+                omitted,
+                lostPackets,
+                inventory,
+                namespaces);
+    }
 }

@@ -20,6 +20,7 @@ import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
+import weave.tools.flows.model.FlowRemarks;
 import weave.tools.flows.policy.ReplayedPolicies.Assumption;
 import weave.tools.mesh.hosts.KnownHosts;
 import weave.tools.policy.file.PolicyNamespaces;
@@ -245,7 +246,8 @@ public final class FlowReplay {
                 flow.firstSeen(),
                 flow.lastSeen(),
                 flow.gateways(),
-                flow.domain());
+                flow.domain(),
+                FlowRemarks.NONE);
     }
 
     private Workload workload(FlowEnd container) {

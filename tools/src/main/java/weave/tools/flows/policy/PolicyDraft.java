@@ -15,8 +15,6 @@ import weave.core.policy.PortSet;
 
 /** Collects the rules and comments of one suggested policy. */
 final class PolicyDraft {
-    /** The API's limit for each list in a ClusterNetworkPolicy. */
-    static final int ITEMS_MAX = 25;
 
     /** More public addresses on one port are a sample of the Internet, not a fixed set. */
     private static final int PUBLIC_ADDRESSES_MAX = 32;
@@ -43,7 +41,9 @@ final class PolicyDraft {
             Map.of(Direction.INGRESS, new HashMap<>(), Direction.EGRESS, new HashMap<>());
     private final Map<PublicPort, Set<AddressPrefix>> publicAddresses = new HashMap<>();
 
-    private final Map<String, PortSet> domains = new HashMap<>();
+    private final DomainRules domains = new DomainRules();
+    private final DomainRules deniedDomains = new DomainRules();
+    private final SortedSet<String> denyingPolicies = new TreeSet<>();
 
     private record PublicPort(Direction direction, RulePeer.Block internet, PortSet port) {}
 
@@ -74,26 +74,19 @@ final class PolicyDraft {
         }
     }
 
-    /** Returns false if one ClusterNetworkPolicy might have no room for it. */
-    boolean allowDomain(String name, PortSet port) {
-        PortSet ports = domains.getOrDefault(name, PortSet.NONE).plus(port);
-        if (ports.equals(domains.get(name))) {
-            return true;
-        }
-        Map<String, PortSet> all = new HashMap<>(domains);
-        all.put(name, ports);
-        boolean fits =
-                all.size() <= ITEMS_MAX * ITEMS_MAX
-                        && ports.ranges().size() <= ITEMS_MAX
-                        && Set.copyOf(all.values()).size() <= ITEMS_MAX;
-        if (fits) {
-            domains.put(name, ports);
-        }
-        return fits;
+    /** The names of successful connections. */
+    DomainRules domains() {
+        return domains;
     }
 
-    Map<String, PortSet> domains() {
-        return domains;
+    /** The names of denied connections. */
+    DomainRules deniedDomains() {
+        return deniedDomains;
+    }
+
+    /** The policies that have denied those. */
+    SortedSet<String> denyingPolicies() {
+        return denyingPolicies;
     }
 
     void finish() {

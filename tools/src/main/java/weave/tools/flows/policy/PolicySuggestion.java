@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,9 @@ public final class PolicySuggestion {
     private final Map<FlowEnd, List<PolicyDraft>> draftsByContainer = new HashMap<>();
     private final List<String> notes = new ArrayList<>();
 
+    /** The denied flows that have got a domain rule. */
+    private final Set<Flow> allowedByName = new HashSet<>();
+
     public PolicySuggestion(Observation observation, KnownHosts hosts) {
         this.observation = observation;
         this.inventory = observation.inventory();
@@ -60,6 +64,7 @@ public final class PolicySuggestion {
         inventory.replicas().forEach(this::addDraft);
         inventory.replicas().forEach(this::assignDrafts);
         required.forEach(flow -> addRules(flow, hosts));
+        observation.flows(Category.DENIED).forEach(this::addDeniedName);
         Set<RulePeer> dns = DnsServers.of(observation, hosts);
         for (PolicyDraft draft : drafts.values()) {
             dns.forEach(server -> draft.allow(Direction.EGRESS, server, DnsServers.PORTS));
@@ -178,6 +183,27 @@ public final class PolicySuggestion {
         }
     }
 
+    /** A name whose answer has expired has its rule already. */
+    private void addDeniedName(Flow flow) {
+        PortSet port = Observation.ports(flow);
+        if (flow.verdict() != Flow.Verdict.DENIED_AT_EGRESS
+                || flow.remarks().isAnswerExpired()
+                || port.containsOthers()
+                || !NameSyntax.isHostName(flow.domain())) {
+            return;
+        }
+        for (PolicyDraft draft :
+                draftsByContainer.getOrDefault(inventory.current(flow.source()), List.of())) {
+            boolean isAllowed =
+                    port.minus(draft.domains().byName().getOrDefault(flow.domain(), PortSet.NONE))
+                            .isEmpty();
+            if (!isAllowed && draft.deniedDomains().allow(flow.domain(), port)) {
+                draft.denyingPolicies().addAll(flow.policies());
+                allowedByName.add(flow);
+            }
+        }
+    }
+
     /** A gateway's policy judges forwarded connections as if they were its own. */
     private void addGatewayRules(Flow flow, KnownHosts hosts) {
         for (FlowEnd gateway : observation.identified(flow.gateways().entered())) {
@@ -205,7 +231,7 @@ public final class PolicySuggestion {
                         && subject.equals(flow.source())
                         && NameSyntax.isHostName(flow.domain());
         for (PolicyDraft draft : draftsByContainer.get(inventory.current(subject))) {
-            if (isNamed && draft.allowDomain(flow.domain(), ports)) {
+            if (isNamed && draft.domains().allow(flow.domain(), ports)) {
                 continue;
             }
             if (remote.kind() == FlowEnd.Kind.EXTERNAL) {
@@ -236,6 +262,9 @@ public final class PolicySuggestion {
     private void noteOmissions(Category category) {
         SortedMap<String, SortedSet<String>> portsByPair = new TreeMap<>();
         for (Flow flow : observation.flows(category)) {
+            if (allowedByName.contains(flow)) {
+                continue;
+            }
             String pair = flow.source().workloadName() + " -> " + flow.destination().workloadName();
             String port = flow.port() > 0 ? flow.protocol() + "/" + flow.port() : flow.protocol();
             portsByPair

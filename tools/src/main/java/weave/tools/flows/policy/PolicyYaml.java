@@ -64,17 +64,29 @@ final class PolicyYaml {
                                 selector(draft.selector())));
         rules(draft, Direction.INGRESS, "ingress", "from");
         rules(draft, Direction.EGRESS, "egress", "to");
-        if (!draft.domains().isEmpty()) {
-            domainPolicy(draft);
+        if (!draft.domains().byName().isEmpty()) {
+            text.append("---\n");
+            comment("These destinations were allowed by name, which needs a ClusterNetworkPolicy.");
+            domainPolicy(draft, "", draft.domains());
+        }
+        if (!draft.deniedDomains().byName().isEmpty()) {
+            text.append("---\n");
+            comment("These names were DENIED: remove those that must stay blocked.");
+            List<String> tiered =
+                    draft.denyingPolicies().stream().filter(name -> !name.contains("/")).toList();
+            if (!tiered.isEmpty()) {
+                comment(
+                        "If an Admin policy stays, move these rules before its Deny. Denied by: "
+                                + String.join(", ", tiered));
+            }
+            domainPolicy(draft, "-denied", draft.deniedDomains());
         }
     }
 
     /** Only the Admin tier can add to what a NetworkPolicy allows; it comes last there. */
-    private void domainPolicy(PolicyDraft draft) {
+    private void domainPolicy(PolicyDraft draft, String suffix, DomainRules domains) {
         text.append(
                 """
-                ---
-                # These destinations were allowed by name, which needs a ClusterNetworkPolicy.
                 apiVersion: policy.networking.k8s.io/v1alpha2
                 kind: ClusterNetworkPolicy
                 metadata:
@@ -89,11 +101,16 @@ final class PolicyYaml {
                   egress:
                 """
                         .formatted(
-                                name("", draft.id().namespace() + "-" + shortName(draft.id())),
+                                name(
+                                        "",
+                                        draft.id().namespace()
+                                                + "-"
+                                                + shortName(draft.id())
+                                                + suffix),
                                 named(draft.id().namespace()),
                                 selector(draft.selector())));
         SortedMap<String, List<String>> namesByPorts = new TreeMap<>();
-        new TreeMap<>(draft.domains())
+        domains.byName()
                 .forEach((name, ports) ->
                         namesByPorts
                                 .computeIfAbsent(protocols(ports), _ -> new ArrayList<>())
@@ -101,7 +118,7 @@ final class PolicyYaml {
         namesByPorts.forEach((protocols, names) -> {
             text.append("  - action: Accept\n    to:\n");
             names.stream()
-                    .gather(Gatherers.windowFixed(PolicyDraft.ITEMS_MAX))
+                    .gather(Gatherers.windowFixed(DomainRules.ITEMS_MAX))
                     .forEach(some ->
                             text.append("    - domainNames: " + list(some.stream()) + "\n"));
             text.append("    protocols:\n").append(protocols);

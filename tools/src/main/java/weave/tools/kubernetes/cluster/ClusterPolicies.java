@@ -4,6 +4,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -12,16 +13,20 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.policy.AddressRanges;
 import weave.core.policy.NamespacePolicy;
+import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
 import weave.gossip.store.StateStore;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.flows.directory.ClusterMetadata.Pod;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.ObjectCache;
+import weave.tools.kubernetes.api.ObjectWarning;
 import weave.tools.kubernetes.api.ObjectWatch;
+import weave.tools.policy.file.AuditedPolicies;
 import weave.tools.policy.source.LocalEndpoint;
 import weave.tools.policy.source.PolicySource;
 import weave.tools.support.task.Scheduler;
@@ -122,15 +127,35 @@ public final class ClusterPolicies implements PolicySource {
      *
      * @param trouble describes the policies that could not be parsed
      */
-    private record PolicyView(List<NamespacePolicy> all, Optional<String> trouble) {
+    private record PolicyView(
+            List<ClusterPolicy> objects,
+            List<NamespacePolicy> enforced,
+            List<NamespacePolicy> audited,
+            Optional<String> trouble) {
         static PolicyView of(Stream<ClusterPolicy> read) {
-            List<ClusterPolicy> policies = read.toList();
+            List<ClusterPolicy> all = read.toList();
+            Map<Boolean, List<ClusterPolicy>> byAudit =
+                    all.stream().collect(Collectors.partitioningBy(one -> one.meta().isAudited()));
             return new PolicyView(
-                    policies.stream().map(ClusterPolicy::policy).toList(),
+                    all,
+                    byAudit.get(false).stream().map(ClusterPolicy::policy).toList(),
+                    byAudit.get(true).stream().map(ClusterPolicy::policy).toList(),
                     ClusterPolicy.summary(
-                            policies.stream().map(ClusterPolicy::parseError),
+                            byAudit.get(false).stream().map(ClusterPolicy::parseError),
                             "it allows nothing until corrected"));
         }
+    }
+
+    /**
+     * A warning for each policy that is not enforced as written.
+     *
+     * @param shortfalls why this node cannot enforce valid policies, by their names
+     */
+    public List<ObjectWarning> warnings(Map<String, Finding> shortfalls) {
+        return Stream.concat(
+                        tiers.all().flatMap(one -> one.warnings(shortfalls)),
+                        policies.view().objects().stream().flatMap(one -> one.warnings(shortfalls)))
+                .toList();
     }
 
     @Override
@@ -158,15 +183,26 @@ public final class ClusterPolicies implements PolicySource {
 
     @Override
     public Snapshot snapshot() {
-        return isReady()
-                ? new Snapshot(
-                        policies.view().all(),
-                        pods.namespaces(),
-                        withAddresses.apply(pods.all()),
-                        services.served(),
-                        List.of(),
-                        tiers.policies())
-                : Snapshot.EMPTY;
+        if (!isReady()) {
+            return Snapshot.EMPTY;
+        }
+        // One read of each, so that a policy whose annotation changes is in exactly one list.
+        PolicyView plain = policies.view();
+        Map<Boolean, List<TieredPolicy>> tieredByAudit =
+                tiers.all()
+                        .collect(
+                                Collectors.partitioningBy(
+                                        one -> one.meta().isAudited(),
+                                        Collectors.mapping(
+                                                TieredObject::policy, Collectors.toList())));
+        return new Snapshot(
+                plain.enforced(),
+                pods.namespaces(),
+                withAddresses.apply(pods.all()),
+                services.served(),
+                List.of(),
+                tieredByAudit.get(false),
+                new AuditedPolicies(plain.audited(), tieredByAudit.get(true)));
     }
 
     @Override

@@ -14,7 +14,9 @@ import java.util.stream.Stream;
 import weave.core.policy.Direction;
 import weave.core.policy.NamespacePolicy;
 import weave.core.policy.Selector;
+import weave.tools.daemon.findings.Finding;
 import weave.tools.kubernetes.api.ApiClient;
+import weave.tools.kubernetes.api.ObjectWarning;
 import weave.tools.kubernetes.api.ObjectWatch;
 import weave.tools.policy.file.PolicyParser;
 
@@ -23,7 +25,7 @@ import weave.tools.policy.file.PolicyParser;
  *
  * @param parseError why it could not be parsed, in one line; empty if it was
  */
-record ClusterPolicy(NamespacePolicy policy, String parseError) {
+record ClusterPolicy(NamespacePolicy policy, String parseError, PolicyMeta meta) {
     private static final String SELECTOR = "podSelector";
 
     /** Far more than any real cluster has; protects the daemon's memory. */
@@ -41,8 +43,25 @@ record ClusterPolicy(NamespacePolicy policy, String parseError) {
     /** Parses the object at the current token. */
     static ObjectWatch.Item<ClusterPolicy> read(JsonParser in, Interner interner)
             throws IOException {
-        return ObjectMeta.withSpec(
-                in, interner, (metadata, spec) -> of(metadata, spec).interned(interner));
+        return PolicyMeta.read(
+                in,
+                interner,
+                "networking.k8s.io/v1",
+                (metadata, meta, spec) -> of(metadata, meta, spec).interned(interner));
+    }
+
+    /**
+     * @param shortfalls by the names of policies
+     */
+    Stream<ObjectWarning> warnings(Map<String, Finding> shortfalls) {
+        return meta.warnings(
+                "NetworkPolicy",
+                policy.namespace(),
+                policy.name(),
+                parseError.isEmpty()
+                        ? ""
+                        : parseError + "; it isolates its pods and allows nothing",
+                Optional.ofNullable(shortfalls.get(policy.fullName())));
     }
 
     /**
@@ -56,12 +75,12 @@ record ClusterPolicy(NamespacePolicy policy, String parseError) {
         return errors.stream().findFirst().map(error -> error + "; " + consequence + others);
     }
 
-    private static ClusterPolicy of(ObjectMeta metadata, JsonNode spec) {
+    private static ClusterPolicy of(ObjectMeta metadata, PolicyMeta meta, JsonNode spec) {
         try {
-            return new ClusterPolicy(parse(metadata, spec), "");
+            return new ClusterPolicy(parse(metadata, spec), "", meta);
         } catch (RuntimeException e) {
             String error = ApiClient.oneLine(String.valueOf(e.getMessage()));
-            return new ClusterPolicy(denyAll(metadata, spec), error);
+            return new ClusterPolicy(denyAll(metadata, spec), error, meta);
         }
     }
 
@@ -121,6 +140,7 @@ record ClusterPolicy(NamespacePolicy policy, String parseError) {
                         interner.intern(policy.selector()),
                         interner.intern(policy.directions()),
                         interner.intern(policy.rules())),
-                parseError);
+                parseError,
+                meta);
     }
 }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import weave.core.policy.TieredPolicy;
+import java.util.stream.Stream;
 import weave.gossip.store.StateStore;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.Reasons;
@@ -200,8 +200,8 @@ final class ClusterTiers implements AutoCloseable {
         return objects.isPresent();
     }
 
-    List<TieredPolicy> policies() {
-        return objects.orElse(List.of()).stream().map(TieredObject::policy).toList();
+    Stream<TieredObject> all() {
+        return objects.orElse(List.of()).stream();
     }
 
     List<Finding> findings() {
@@ -215,7 +215,8 @@ final class ClusterTiers implements AutoCloseable {
                 .or(() -> resource.trouble().filter(_ -> !isReady()))
                 .or(() ->
                         ClusterPolicy.summary(
-                                objects.orElse(List.of()).stream().map(TieredObject::parseError),
+                                all().filter(one -> !one.meta().isAudited())
+                                        .map(TieredObject::parseError),
                                 "that part fails closed until corrected"));
     }
 

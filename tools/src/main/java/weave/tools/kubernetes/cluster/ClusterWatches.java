@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import weave.gossip.mesh.Cancellable;
 import weave.tools.kubernetes.api.ApiClient;
+import weave.tools.kubernetes.api.ObjectWarning;
 import weave.tools.kubernetes.api.ObjectWatch;
 
 /**
@@ -18,6 +20,8 @@ public final class ClusterWatches {
     private final ClusterPods pods;
     private final ClusterServices services;
     private final ObjectWatch<ClusterNode> nodeWatch;
+
+    private volatile Supplier<List<ObjectWarning>> warnings = List::of;
 
     // Guarded by this.
     private final List<Consumer<Map<String, ClusterNode>>> nodeListeners = new ArrayList<>();
@@ -33,6 +37,15 @@ public final class ClusterWatches {
 
     public ApiClient api() {
         return api;
+    }
+
+    /** Sets the source of the warnings about watched objects, which become their events. */
+    public void warnBy(Supplier<List<ObjectWarning>> source) {
+        warnings = source;
+    }
+
+    public List<ObjectWarning> warnings() {
+        return warnings.get();
     }
 
     public ClusterPods pods() {

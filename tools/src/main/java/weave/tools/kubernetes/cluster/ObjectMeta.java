@@ -1,21 +1,16 @@
 package weave.tools.kubernetes.cluster;
 
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import weave.tools.kubernetes.api.JsonFields;
 import weave.tools.kubernetes.api.ObjectWatch;
 
 /** The metadata common to all objects. Missing fields are empty. */
 record ObjectMeta(String namespace, String name, String version, Map<String, String> labels) {
     private static final ObjectMeta NONE = new ObjectMeta("", "", "", Map.of());
-    private static final JsonMapper JSON = new JsonMapper();
 
     /**
      * Parses the API object at the current token, and returns its metadata.
@@ -47,26 +42,6 @@ record ObjectMeta(String namespace, String name, String version, Map<String, Str
                     }
                 });
         return metadata[0];
-    }
-
-    /** Parses the API object at the current token, which its metadata and spec define. */
-    static <T> ObjectWatch.Item<T> withSpec(
-            JsonParser in, Interner interner, BiFunction<ObjectMeta, JsonNode, T> parser)
-            throws IOException {
-        JsonNode[] spec = {JsonNodeFactory.instance.objectNode()};
-        ObjectMeta metadata =
-                ofObject(
-                        in,
-                        interner,
-                        field -> {
-                            if (field.equals("spec")) {
-                                spec[0] = JSON.readTree(in);
-                            }
-                        });
-        return metadata.item(
-                metadata.name().isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(parser.apply(metadata, spec[0])));
     }
 
     /** The watch item with this identity. */

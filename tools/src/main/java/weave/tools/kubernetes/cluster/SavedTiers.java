@@ -15,6 +15,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import weave.gossip.store.StateStore;
 import weave.tools.kubernetes.api.ApiClient;
+import weave.tools.kubernetes.api.TierApi;
 
 /**
  * The last ClusterNetworkPolicies, for a daemon that starts while they cannot be read. The value is
@@ -38,7 +39,9 @@ record SavedTiers(StateStore store) {
         try (InputStream unzipped = new GZIPInputStream(new ByteArrayInputStream(value));
                 JsonParser in = ApiClient.JSON.createParser(unzipped)) {
             while (in.nextToken() != null) {
-                TieredObject.read(in, interner).object().ifPresent(all::add);
+                TieredObject.read(in, TierApi.VERSIONS.getFirst(), interner)
+                        .object()
+                        .ifPresent(all::add);
             }
             return Optional.of(all);
         } catch (IOException _) {

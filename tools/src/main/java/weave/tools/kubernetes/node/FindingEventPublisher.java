@@ -1,6 +1,7 @@
 package weave.tools.kubernetes.node;
 
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -10,8 +11,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import weave.tools.daemon.findings.FindingReport;
 import weave.tools.daemon.findings.Reasons;
+import weave.tools.kubernetes.api.ObjectWarning;
 
-/** Publishes the list of findings as node events, bounded in number and rate. Not thread-safe. */
+/**
+ * Publishes findings as node events, and warnings as events of their objects, bounded in number and
+ * rate. Not thread-safe.
+ */
 public final class FindingEventPublisher {
     /** A wrong password shows in the first few; a thousand events would hide everything else. */
     private static final int PER_REASON_MAX = 5;
@@ -37,6 +42,9 @@ public final class FindingEventPublisher {
 
     /** When each current finding is to be published next. */
     private final Map<Key, Long> dueNanos = new HashMap<>();
+
+    /** When each current warning about an object is to be published next. */
+    private final Map<Key, Long> objectsDueNanos = new HashMap<>();
 
     /** The advisories that were published. They last until a restart and are not repeated. */
     private final Set<Key> advised = new HashSet<>();
@@ -86,6 +94,44 @@ public final class FindingEventPublisher {
         return true;
     }
 
+    /**
+     * Likewise for the warnings about objects, those that have waited longest first.
+     *
+     * @throws IOException if an event is rejected; that warning is retried after the others
+     */
+    public void publishDueWarnings(String node, List<ObjectWarning> warnings, long nowNanos)
+            throws IOException {
+        Map<Key, ObjectWarning> current = new HashMap<>();
+        warnings.forEach(one -> current.put(new Key(one.reason(), one.identity()), one));
+        objectsDueNanos.keySet().retainAll(current.keySet());
+        current.keySet()
+                .forEach(key -> objectsDueNanos.putIfAbsent(key, nowNanos + OWN_DELAY_NANOS));
+        List<Key> due =
+                current.keySet().stream()
+                        .filter(key -> nowNanos - objectsDueNanos.get(key) >= 0)
+                        .sorted(
+                                Comparator.comparingLong(
+                                        key -> objectsDueNanos.get(key) - nowNanos))
+                        .toList();
+        for (Key key : due) {
+            if (!takeToken(nowNanos)) {
+                return;
+            }
+            ObjectWarning warning = current.get(key);
+            objectsDueNanos.put(key, nowNanos);
+            reporter.warn(
+                    node,
+                    warning,
+                    shortened(
+                            (warning.isOfNode() ? "node " + node + ": " : "") + warning.message()));
+            objectsDueNanos.put(key, nowNanos + REPEAT_NANOS);
+        }
+    }
+
+    private static String shortened(String text) {
+        return text.substring(0, Math.min(text.length(), MESSAGE_MAX));
+    }
+
     private static Map<Key, FindingReport> selected(List<FindingReport> findings) {
         Map<Key, FindingReport> selected = new LinkedHashMap<>();
         Map<String, Integer> counts = new HashMap<>();
@@ -112,7 +158,7 @@ public final class FindingEventPublisher {
     /** Whether many nodes may report it, with the same subject. */
     private static boolean isMeshWide(FindingReport finding) {
         return switch (finding.reason()) {
-            case "RingConflict", "DuplicateAddress" -> true;
+            case "RingConflict", "DuplicateAddress", Reasons.POLICIES_AUDITED -> true;
             // The clone itself fails, and its node needs an event of its own.
             case Reasons.DUPLICATE_PEER_NAME -> !finding.fails();
             default -> isOfPeer(finding) || finding.advises();
@@ -136,7 +182,7 @@ public final class FindingEventPublisher {
                 (isAnonymous ? finding.subject() + ": " : "")
                         + finding.message()
                         + (finding.remedy().isEmpty() ? "" : ": " + finding.remedy());
-        String message = text.substring(0, Math.min(text.length(), MESSAGE_MAX));
+        String message = shortened(text);
         if (isMeshWide(finding)) {
             reporter.warnOnceInCluster(node, key.reason(), key.subject(), message);
         } else {

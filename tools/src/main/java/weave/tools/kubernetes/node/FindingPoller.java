@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import weave.tools.daemon.findings.FindingReport;
+import weave.tools.kubernetes.api.ObjectWarning;
 import weave.tools.kubernetes.cluster.ClusterNode;
 import weave.tools.support.task.Scheduler;
 import weave.tools.support.task.Task;
@@ -25,6 +26,7 @@ public final class FindingPoller implements AutoCloseable {
 
     private final FindingEventPublisher publisher;
     private final Supplier<List<FindingReport>> findings;
+    private final Supplier<List<ObjectWarning>> warnings;
     private final Executor loop;
     private final Task task = new Task("kubernetes events", this::poll);
     private volatile Optional<ClusterNode> localNode = Optional.empty();
@@ -33,11 +35,16 @@ public final class FindingPoller implements AutoCloseable {
 
     /**
      * @param findings called on {@code loop}
+     * @param warnings about other objects; called on any thread
      */
     public FindingPoller(
-            NodeReporter reporter, Supplier<List<FindingReport>> findings, Executor loop) {
+            NodeReporter reporter,
+            Supplier<List<FindingReport>> findings,
+            Supplier<List<ObjectWarning>> warnings,
+            Executor loop) {
         this.publisher = new FindingEventPublisher(reporter, System.nanoTime());
         this.findings = findings;
+        this.warnings = warnings;
         this.loop = loop;
     }
 
@@ -74,6 +81,7 @@ public final class FindingPoller implements AutoCloseable {
         try {
             List<FindingReport> list = CompletableFuture.supplyAsync(findings, loop).get();
             if (publisher.publishDue(node, list, System.nanoTime())) {
+                publisher.publishDueWarnings(node, warnings.get(), System.nanoTime());
                 trouble = Optional.empty();
             }
         } catch (IOException | ExecutionException | RuntimeException e) {

@@ -9,12 +9,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import weave.tools.kubernetes.api.ApiClient;
 import weave.tools.kubernetes.api.ApiException;
+import weave.tools.kubernetes.api.ObjectWarning;
 
 /** Publishes this node's condition and events, which {@code kubectl describe node} shows. */
 public final class NodeReporter {
     private static final String MERGE = "application/strategic-merge-patch+json";
     private static final String JSON = "application/json";
-    private static final String EVENTS = "/api/v1/namespaces/default/events";
 
     /** Weave Net's component name; scripts select events by it. */
     private static final String COMPONENT = "weave-net";
@@ -73,22 +73,49 @@ public final class NodeReporter {
         post(name(reason.toLowerCase(Locale.ROOT), subject), node, reason, message);
     }
 
+    /**
+     * Creates an event for {@code kubectl describe} of another object. The server keeps the first
+     * node's.
+     *
+     * @throws IOException if the request fails
+     */
+    public void warn(String node, ObjectWarning warning, String message) throws IOException {
+        post(
+                name(warning.reason().toLowerCase(Locale.ROOT), warning.identity()),
+                node,
+                warning.target(),
+                warning.reason(),
+                message);
+    }
+
     private void post(String name, String node, String reason, String message) throws IOException {
+        post(name, node, new ObjectWarning.Target("v1", "Node", "", node, node), reason, message);
+    }
+
+    private void post(
+            String name, String node, ObjectWarning.Target target, String reason, String message)
+            throws IOException {
+        String namespace = target.namespace().isEmpty() ? "default" : target.namespace();
+        String path = "/api/v1/namespaces/" + namespace + "/events";
         String now = now();
         ObjectNode event = OBJECTS.objectNode();
         event.put("apiVersion", "v1").put("kind", "Event");
-        event.putObject("metadata").put("name", name).put("namespace", "default");
-        event.putObject("involvedObject")
-                .put("apiVersion", "v1")
-                .put("kind", "Node")
-                .put("name", node)
-                .put("uid", node);
+        event.putObject("metadata").put("name", name).put("namespace", namespace);
+        ObjectNode object =
+                event.putObject("involvedObject")
+                        .put("apiVersion", target.apiVersion())
+                        .put("kind", target.kind())
+                        .put("name", target.name())
+                        .put("uid", target.uid());
+        if (!target.namespace().isEmpty()) {
+            object.put("namespace", namespace);
+        }
         event.put("type", "Warning").put("reason", reason).put("message", message);
         event.put("firstTimestamp", now).put("lastTimestamp", now).put("count", 1);
         event.putObject("source").put("component", COMPONENT).put("host", node);
         ApiClient.emptyOn(
                 ApiException.CONFLICT,
-                () -> api.send("POST", EVENTS, JSON, event.toString(), _ -> null));
+                () -> api.send("POST", path, JSON, event.toString(), _ -> null));
     }
 
     private static String name(String prefix, String identity) {

@@ -1,5 +1,6 @@
 package weave.tools.mesh.hosts;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -12,6 +13,11 @@ final class AnnouncedVersion {
     private static final String VERSION = "version";
     private static final String UID = "uid";
 
+    private static final String FEATURES = "features";
+
+    /** The feature of a daemon that does not enforce audited policies. */
+    private static final String AUDIT = "audit";
+
     /** The only release whose entries have no labels. */
     private static final String UNLABELLED = "0.1.0";
 
@@ -21,7 +27,13 @@ final class AnnouncedVersion {
     private AnnouncedVersion() {}
 
     static Map<String, String> labels(String version, long uid) {
-        return Map.of(VERSION, version, UID, Long.toUnsignedString(uid));
+        return Map.of(VERSION, version, UID, Long.toUnsignedString(uid), FEATURES, AUDIT);
+    }
+
+    /** Whether the peer's current daemon knows audit mode. */
+    static boolean hasAudit(Map<String, String> labels, long uid) {
+        return read(labels, uid).isPresent()
+                && List.of(labels.getOrDefault(FEATURES, "").split(",", -1)).contains(AUDIT);
     }
 
     /** Empty if the labels are invalid, or if a previous daemon of the peer has announced them. */

@@ -150,6 +150,20 @@ final class HostGossip {
         return new VersionReport(all);
     }
 
+    /** The nicknames of the peers that do not announce audit mode. */
+    List<String> withoutAudit() {
+        Map<PeerName, Entry> entries = entries();
+        return mesh.peers().all().stream()
+                .filter(peer -> !peer.name().equals(mesh.name()))
+                .filter(peer ->
+                        !entries.containsKey(peer.name())
+                                || !AnnouncedVersion.hasAudit(
+                                        entries.get(peer.name()).labels(), peer.uid()))
+                .map(Peer::nickName)
+                .sorted()
+                .toList();
+    }
+
     private static VersionReport.PeerVersion version(Peer peer, Optional<String> version) {
         return new VersionReport.PeerVersion(
                 peer.name().toString(), peer.nickName(), version.orElse(null));

@@ -73,6 +73,7 @@ public final class HostService implements Service {
 
     private volatile Map<PeerName, Node> peers = Map.of();
     private volatile Set<AddressPrefix> finalAtBridge = Set.of();
+    private volatile List<String> withoutAudit = List.of();
     private volatile Runnable listener = () -> {};
 
     /** {@code null} until the host has been read. */
@@ -90,7 +91,10 @@ public final class HostService implements Service {
 
     /** Read in one task, so that a poll wakes the control loop only once. */
     private record MeshView(
-            Set<AddressPrefix> ownAddresses, List<Node> others, Set<PeerName> revoked) {}
+            Set<AddressPrefix> ownAddresses,
+            List<Node> others,
+            Set<PeerName> revoked,
+            List<String> withoutAudit) {}
 
     /**
      * @param mesh has not started yet
@@ -141,8 +145,10 @@ public final class HostService implements Service {
                         new MeshView(
                                 gossip.ownAddresses(),
                                 hasPolicy ? List.of() : gossip.others(),
-                                gossip.revokedAmong(peers.keySet())));
+                                gossip.revokedAmong(peers.keySet()),
+                                hasPolicy ? gossip.withoutAudit() : List.of()));
         table.remove(view.revoked());
+        withoutAudit = view.withoutAudit();
         Set<AddressPrefix> seen = view.ownAddresses();
         Local now = describe(seen);
         Entry entry = now.entry();
@@ -237,6 +243,11 @@ public final class HostService implements Service {
     /** The address families for which {@link weave.core.policy.Network#isFinalAtBridge} holds. */
     public Set<AddressPrefix> finalAtBridge() {
         return finalAtBridge;
+    }
+
+    /** The nicknames of the peers that would enforce an audited policy; empty without policy. */
+    public List<String> withoutAudit() {
+        return withoutAudit;
     }
 
     /** Sets the one listener for changes of {@link #nodes} and {@link #finalAtBridge}. */

@@ -21,6 +21,8 @@ public final class LoadedPolicies implements PolicyFile.Listener {
     private final String remedy;
     private final List<NamespacePolicy> policies = new ArrayList<>();
     private final List<TieredPolicy> tiered = new ArrayList<>();
+    private final List<NamespacePolicy> auditedPolicies = new ArrayList<>();
+    private final List<TieredPolicy> auditedTiered = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
     private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
     private Optional<String> firstError = Optional.empty();
@@ -38,18 +40,27 @@ public final class LoadedPolicies implements PolicyFile.Listener {
     }
 
     @Override
-    public void policy(String name, List<NamespacePolicy> enforced, List<PolicyProblem> problems) {
-        policies.addAll(enforced);
-        report(name, problems, "the policy isolates its containers and allows nothing");
+    public void policy(
+            String name,
+            List<NamespacePolicy> enforced,
+            List<PolicyProblem> problems,
+            boolean isAudited) {
+        (isAudited ? auditedPolicies : policies).addAll(enforced);
+        report(name, problems, "the policy isolates its containers and allows nothing", isAudited);
     }
 
     @Override
-    public void tiered(TieredPolicyParser.Checked checked) {
-        tiered.add(checked.policy());
-        report(checked.policy().name(), checked.problems(), TieredPolicyParser.EFFECT_OF_FAULT);
+    public void tiered(TieredPolicyParser.Checked checked, boolean isAudited) {
+        (isAudited ? auditedTiered : tiered).add(checked.policy());
+        report(
+                checked.policy().name(),
+                checked.problems(),
+                TieredPolicyParser.EFFECT_OF_FAULT,
+                isAudited);
     }
 
-    private void report(String name, List<PolicyProblem> problems, String effectOfFault) {
+    private void report(
+            String name, List<PolicyProblem> problems, String effectOfFault, boolean isAudited) {
         Optional<PolicyProblem> worst =
                 problems.stream()
                         .filter(problem -> problem.kind() != Kind.DOUBTFUL)
@@ -62,7 +73,15 @@ public final class LoadedPolicies implements PolicyFile.Listener {
             String subject = PolicyException.oneLine(PolicyField.truncate(name));
             Kind kind = worst.get().kind();
             String effect = kind == Kind.FAULTY ? "; " + effectOfFault : "";
-            findings.add(finding(kind, subject, worst.get().message() + effect));
+            String message = worst.get().message();
+            findings.add(
+                    isAudited && worst.get().isError()
+                            ? Finding.warn(
+                                    Reasons.POLICY_NONCONFORMING,
+                                    subject,
+                                    message + "; the policy is only audited",
+                                    remedy)
+                            : finding(kind, subject, message + effect));
         }
     }
 
@@ -91,6 +110,10 @@ public final class LoadedPolicies implements PolicyFile.Listener {
 
     public List<TieredPolicy> tiered() {
         return List.copyOf(tiered);
+    }
+
+    public AuditedPolicies audited() {
+        return new AuditedPolicies(List.copyOf(auditedPolicies), List.copyOf(auditedTiered));
     }
 
     /** The first problem for which {@code weave policy check} fails. */

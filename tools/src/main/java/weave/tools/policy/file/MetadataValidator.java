@@ -39,6 +39,7 @@ final class MetadataValidator {
                 .ifPresent(status -> problems.invalid(NONCONFORMING, status, "no status"));
         PolicyField metadata = object.required("metadata");
         metadata.children().forEach(field -> field(metadata, field));
+        PolicyMode.check(metadata, problems);
     }
 
     /** For a ClusterNetworkPolicy, which may have a status. */
@@ -50,6 +51,7 @@ final class MetadataValidator {
                 .filter(field -> !field.node().key().equals("conditions"))
                 .forEach(field -> problems.invalid(NONCONFORMING, field, "only conditions"));
         metadata.children().forEach(field -> clusterScopedField(metadata, field));
+        PolicyMode.check(metadata, problems);
     }
 
     private void clusterScopedField(PolicyField metadata, PolicyField field) {

@@ -34,6 +34,9 @@ public final class PolicyCheck implements PolicyFile.Listener {
     /** The tiered policies that are not enforced as written. */
     private final Set<String> faulty = new HashSet<>();
 
+    /** Those that are only audited. */
+    private final Set<String> audited = new HashSet<>();
+
     /** The subjects of the NetworkPolicies for egress. */
     private final Set<Peer.Workloads> isolated = new LinkedHashSet<>();
 
@@ -103,6 +106,9 @@ public final class PolicyCheck implements PolicyFile.Listener {
                 tier = one.policy().tier();
                 out.accept(PolicyFormatter.heading(tier));
             }
+            if (audited.contains(one.policy().name())) {
+                announceAudit(one.policy().name());
+            }
             if (faulty.contains(one.policy().name())) {
                 announceReplacement(one.policy().name());
             }
@@ -132,8 +138,11 @@ public final class PolicyCheck implements PolicyFile.Listener {
     }
 
     @Override
-    public void tiered(Checked checked) {
+    public void tiered(Checked checked, boolean isAudited) {
         policies++;
+        if (isAudited) {
+            audited.add(checked.policy().name());
+        }
         checked.problems().forEach(this::report);
         tiered.add(new Checked(checked.policy(), checked.subject(), checked.lines(), List.of()));
         if (isFaulty(checked.problems())) {
@@ -142,10 +151,17 @@ public final class PolicyCheck implements PolicyFile.Listener {
     }
 
     @Override
-    public void policy(String name, List<NamespacePolicy> enforced, List<PolicyProblem> problems) {
+    public void policy(
+            String name,
+            List<NamespacePolicy> enforced,
+            List<PolicyProblem> problems,
+            boolean isAudited) {
         policies++;
         enforced.forEach(parsed);
         problems.forEach(this::report);
+        if (isAudited) {
+            announceAudit(name);
+        }
         if (isFaulty(problems)) {
             announceReplacement(name);
         }
@@ -179,6 +195,10 @@ public final class PolicyCheck implements PolicyFile.Listener {
 
     private static boolean isFaulty(List<PolicyProblem> problems) {
         return problems.stream().anyMatch(one -> one.kind() == PolicyProblem.Kind.FAULTY);
+    }
+
+    private void announceAudit(String name) {
+        out.accept(PolicyException.oneLine(name) + " is only audited; without its annotation:");
     }
 
     private void announceReplacement(String name) {

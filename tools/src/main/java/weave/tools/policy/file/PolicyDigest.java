@@ -14,18 +14,27 @@ public final class PolicyDigest {
     private PolicyDigest() {}
 
     /** A SHA-256 hash, in hexadecimal. */
-    public static String of(List<NamespacePolicy> policies, List<TieredPolicy> tiered) {
+    public static String of(
+            List<NamespacePolicy> policies, List<TieredPolicy> tiered, AuditedPolicies audited) {
         return Digest.of(
                         Stream.concat(
-                                        policies.stream().map(PolicyFormatter::describe),
-                                        tiered.stream()
-                                                .filter(policy -> !policy.rules().isEmpty())
-                                                .map(PolicyDigest::describe))
-                                .map(lines -> Digest.of(bytes(String.join("\n", lines))))
+                                        texts(policies, tiered),
+                                        texts(audited.policies(), audited.tiered())
+                                                .map(text -> PolicyMode.AUDIT + "\n" + text))
+                                .map(text -> Digest.of(bytes(text)))
                                 .sorted()
                                 .map(digest -> bytes(digest.toString()))
                                 .toArray(byte[][]::new))
                 .toString();
+    }
+
+    private static Stream<String> texts(List<NamespacePolicy> policies, List<TieredPolicy> tiered) {
+        return Stream.concat(
+                        policies.stream().map(PolicyFormatter::describe),
+                        tiered.stream()
+                                .filter(policy -> !policy.rules().isEmpty())
+                                .map(PolicyDigest::describe))
+                .map(lines -> String.join("\n", lines));
     }
 
     private static List<String> describe(TieredPolicy policy) {

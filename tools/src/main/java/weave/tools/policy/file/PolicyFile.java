@@ -60,10 +60,14 @@ public final class PolicyFile {
         /**
          * @param enforced the policy itself or, if it is faulty, its {@link Quarantine}
          */
-        void policy(String name, List<NamespacePolicy> enforced, List<PolicyProblem> problems);
+        void policy(
+                String name,
+                List<NamespacePolicy> enforced,
+                List<PolicyProblem> problems,
+                boolean isAudited);
 
         /** A ClusterNetworkPolicy. */
-        void tiered(TieredPolicyParser.Checked checked);
+        void tiered(TieredPolicyParser.Checked checked, boolean isAudited);
 
         /** An object is not a valid policy. Reading continues unless this throws. */
         void refused(PolicyException reason);
@@ -287,7 +291,7 @@ public final class PolicyFile {
     private void acceptTiered(PolicyField object) {
         TieredPolicyParser.Checked checked = TieredPolicyParser.policy(parser, object);
         requireNewName(object, "", checked.policy().name());
-        listener.tiered(checked);
+        listener.tiered(checked, PolicyMode.isAudited(object));
     }
 
     private void acceptNetworkPolicy(PolicyField object) {
@@ -299,7 +303,7 @@ public final class PolicyFile {
             enforced = Quarantine.of(object, policy);
             in.budget().retain((long) QUARANTINE_BYTES * enforced.size());
         }
-        listener.policy(policy.fullName(), enforced, problems);
+        listener.policy(policy.fullName(), enforced, problems, PolicyMode.isAudited(object));
     }
 
     private static PolicyException unknownKind(PolicyField at, String kind) {

@@ -62,6 +62,7 @@ final class TierAnalysis {
             new DomainAnalysis(index, out.effective, isolated, warnings).run();
             in.findConflicts();
             out.findConflicts();
+            new MasqueradingAnalysis(index, out.effective, warnings).run(in.effective);
             return true;
         } catch (PeerIndex.Exhausted _) {
             return false;

@@ -28,7 +28,7 @@ public final class TieredPolicyParser {
     private static final String V1BETA1 = "policy.networking.k8s.io/v1beta1";
     static final List<String> API_VERSIONS = List.of("policy.networking.k8s.io/v1alpha2", V1BETA1);
 
-    static final String EFFECT_OF_FAULT =
+    public static final String EFFECT_OF_FAULT =
             "the affected Accept rules allow nothing, and the other affected rules deny";
 
     /** The priority of a policy whose place is unknown: before all valid ones. */

@@ -103,7 +103,8 @@ final class MemberPolicies {
     private String fileDigest() {
         Optional<Snapshot> now = source.map(PolicySource::snapshot);
         if (now.isPresent() && !hashed.refersTo(now.get())) {
-            fileDigest = PolicyDigest.of(now.get().policies(), now.get().tiered());
+            fileDigest =
+                    PolicyDigest.of(now.get().policies(), now.get().tiered(), now.get().audited());
             hashed = new WeakReference<>(now.get());
         }
         return fileDigest;

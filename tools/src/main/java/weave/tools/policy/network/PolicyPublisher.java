@@ -126,7 +126,11 @@ record PolicyPublisher(MeshRouter mesh, MemberPolicies members, Executor loop, E
         if (loaded.firstError().isPresent()) {
             throw new RefusalException(Response.BAD_REQUEST, loaded.firstError().get());
         }
-        return Policies.of(loaded.tiered(), loaded.policies(), Map.of()).hostGroups();
+        return Policies.of(
+                        loaded.audited().andTiered(loaded.tiered()),
+                        loaded.audited().andPolicies(loaded.policies()),
+                        Map.of())
+                .hostGroups();
     }
 
     private static <T> T refusing(Supplier<T> step) {

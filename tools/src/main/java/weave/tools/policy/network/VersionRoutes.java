@@ -144,7 +144,8 @@ final class VersionRoutes {
             try {
                 digest =
                         document.map(it -> PolicyHistory.of(it).newest().text().load("the policy"))
-                                .map(it -> PolicyDigest.of(it.policies(), it.tiered()));
+                                .map(it ->
+                                        PolicyDigest.of(it.policies(), it.tiered(), it.audited()));
             } catch (PolicyException _) {
                 digest = Optional.empty();
             }

@@ -30,6 +30,7 @@ public final class ConnectionExplainer {
     private final EndResolver resolver;
     private final EndVerdicts verdicts;
     private final ServiceExplainer services;
+    private final MasqueradingGap gaps;
 
     public ConnectionExplainer(PolicyState state, LearnedNames learned) {
         this.state = state;
@@ -37,6 +38,7 @@ public final class ConnectionExplainer {
         this.resolver = new EndResolver(state);
         this.verdicts = new EndVerdicts(state);
         this.services = new ServiceExplainer(state, resolver, verdicts);
+        this.gaps = new MasqueradingGap(state, resolver, services);
     }
 
     /**
@@ -52,6 +54,25 @@ public final class ConnectionExplainer {
     }
 
     List<Explanation> explanations(String from, String to, String port) {
+        List<Explanation> all = new ArrayList<>(enforced(from, to, port));
+        if (!state.audit().isEmpty()) {
+            List<Explanation> audited =
+                    new ConnectionExplainer(state.withAuditEnforced(), learned)
+                            .enforced(from, to, port);
+            if (!verdicts(audited).equals(verdicts(all))) {
+                all.add(
+                        all.removeLast()
+                                .withBlock("if the audited policies were enforced:", audited));
+            }
+        }
+        return all;
+    }
+
+    private static List<String> verdicts(List<Explanation> all) {
+        return all.stream().map(Explanation::verdict).toList();
+    }
+
+    private List<Explanation> enforced(String from, String to, String port) {
         if (state.applyNanos() == 0) {
             throw new PolicyException(
                     "the enforced policies are not known yet: "
@@ -135,11 +156,12 @@ public final class ConnectionExplainer {
             Optional<Service> frontend,
             PortSet port) {
         DomainExplainer domains = new DomainExplainer(state, learned, source, destination);
-        return domains.annotate(
+        Explanation plain =
                 frontend.isPresent()
                         ? services.explain(subject, source, destination, frontend.get())
-                        : direct(subject, source, destination, domains.names(), port),
-                port);
+                        : direct(subject, source, destination, domains.names(), port);
+        Explanation named = domains.annotate(plain, port);
+        return gaps.warning(source, destination, frontend, port).map(named::with).orElse(named);
     }
 
     private Explanation direct(

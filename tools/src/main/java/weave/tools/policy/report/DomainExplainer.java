@@ -3,6 +3,8 @@ package weave.tools.policy.report;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.core.policy.Direction;
 import weave.core.policy.DomainPattern;
 import weave.core.policy.Judgement.Match;
@@ -13,6 +15,7 @@ import weave.core.policy.Side;
 import weave.core.policy.Workload;
 import weave.kernel.endpoint.LearnedName;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.policy.source.ResolverSettings;
 
 /** The domain names that count for a connection, and why a domain rule does not allow it. */
 final class DomainExplainer {
@@ -26,6 +29,11 @@ final class DomainExplainer {
 
     private final Optional<String> unsupported;
     private final List<LearnedName> learned;
+
+    private final LearnedNames tables;
+
+    /** The source's port, if it may have resolved the destination. */
+    private final Optional<Integer> resolving;
 
     /** Those about the source, if the destination is outside the overlay. */
     private final List<Finding> findings;
@@ -45,8 +53,11 @@ final class DomainExplainer {
                         .filter(Side::hasDomainNames);
         Optional<Integer> port = side.flatMap(_ -> localPort());
         unsupported = port.flatMap(_ -> names.unsupported().get());
+        tables = names;
+        resolving = localPort().filter(_ -> !destination.isDomain() && isLearnable());
         learned =
-                port.filter(_ -> !destination.isDomain() && isLearnable())
+                resolving
+                        .filter(_ -> side.isPresent())
                         .map(index -> names.of(index, destination.address()))
                         .orElse(List.of());
         Optional<String> subject =
@@ -86,9 +97,20 @@ final class DomainExplainer {
      * @param asked the ports of the question
      */
     Explanation annotate(Explanation plain, PortSet asked) {
+        Optional<LearnedNames.Needed> needed =
+                resolving.flatMap(port ->
+                        tables.needed(
+                                port,
+                                destination.address(),
+                                name ->
+                                        side.flatMap(rules -> allowing(rules, List.of(name), asked))
+                                                .isPresent()));
         Optional<String> obstacle =
                 side.filter(_ -> plain.blocksEgress() || asked.isAll())
-                        .flatMap(rules -> obstacle(rules, asked));
+                        .flatMap(rules -> obstacle(rules, asked, needed))
+                        .or(() ->
+                                needed.filter(_ -> plain.blocksEgress())
+                                        .map(one -> "the source has resolved it as " + one.name()));
         Explanation result = obstacle.map(text -> plain.with("note: " + text)).orElse(plain);
         for (Finding finding : findings) {
             result = result.with("note: " + finding.message() + " (" + finding.reason() + ")");
@@ -103,40 +125,48 @@ final class DomainExplainer {
                 : result;
     }
 
-    private Optional<String> obstacle(Side rules, PortSet asked) {
+    private Optional<String> obstacle(
+            Side rules, PortSet asked, Optional<LearnedNames.Needed> needed) {
         if (destination.isDomain()) {
             return unsupported.flatMap(why ->
                     allowing(rules, List.of(destination.label()), asked).map(_ -> noSupport(why)));
         }
         Optional<String> expired =
-                allowing(rules, LearnedNames.all(learned), asked)
-                        .flatMap(Match::domain)
+                needed.filter(LearnedNames.Needed::isExpired)
                         .map(one ->
                                 "the source's DNS answer for "
-                                        + LearnedNames.printable(one.name())
+                                        + one.name()
                                         + " has expired; established connections continue, and"
-                                        + " new ones need a new query");
+                                        + " new ones need a new query or a longer "
+                                        + ResolverSettings.GRACE_FLAG);
         if (expired.isPresent() || asked.isAll() && !(isLearnable() && names().isEmpty())) {
             return expired;
         }
         return allowing(rules, examples(), asked)
-                .map(match -> unsupported.map(DomainExplainer::noSupport).orElse(unused(match)));
+                .map(match ->
+                        unsupported.map(DomainExplainer::noSupport).orElse(unused(match, needed)));
     }
 
     private static String noSupport(String why) {
         return "domain names allow nothing on this host: " + why;
     }
 
-    private String unused(Match match) {
+    private String unused(Match match, Optional<LearnedNames.Needed> needed) {
         String reason;
         if (!isLearnable()) {
             reason = "names never allow overlay, service, node, link-local or multicast addresses";
         } else if (!source.isLocalContainer()) {
             reason = "only the source's host knows which it has resolved; run explain there";
-        } else if (names().isEmpty()) {
+        } else if (needed.isEmpty()) {
             reason = "the source has not resolved this address under one, at a trusted resolver";
         } else {
-            reason = "the source has resolved this address only as " + printable(names());
+            Stream<String> all =
+                    Stream.concat(
+                            names().stream().map(LearnedNames::printable),
+                            Stream.of(needed.get().name()));
+            reason =
+                    "the source has resolved this address only as "
+                            + all.distinct().collect(Collectors.joining(", "));
         }
         return RuleText.of(match) + " allows domain names, but " + reason;
     }

@@ -69,6 +69,13 @@ record Explanation(
         return new Explanation(subject, outcome, blocksEgress, ports, all);
     }
 
+    /** With other explanations below a heading. */
+    Explanation withBlock(String heading, List<Explanation> parts) {
+        List<String> all = new ArrayList<>(with(heading).details);
+        parts.forEach(part -> part.lines().forEach(line -> all.add("  " + line)));
+        return new Explanation(subject, outcome, blocksEgress, ports, all);
+    }
+
     /** The same for all ports, of which these pass. */
     Explanation passing(PortSet passing) {
         Outcome result = passing.isEmpty() ? Outcome.BLOCKED : Outcome.PASSES;

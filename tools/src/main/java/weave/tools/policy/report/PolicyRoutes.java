@@ -79,7 +79,7 @@ public final class PolicyRoutes {
                     }
                 };
         // Reading the learned names waits for an update of the tables; the control loop must not.
-        return state.policies().hasDomainNames()
+        return state.readsNames()
                 ? CompletableFuture.supplyAsync(response, Threads.perJob("weaved-explain"))
                 : done(response.get());
     }

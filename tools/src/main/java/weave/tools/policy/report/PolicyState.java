@@ -31,7 +31,8 @@ public record PolicyState(
         List<LocalEndpoint> unknown,
         Optional<String> trouble,
         long applyNanos,
-        Enforced enforced) {
+        Enforced enforced,
+        PolicyAudit audit) {
     public static final PolicyState NONE =
             new PolicyState(
                     Policies.NONE, Map.of(), List.of(), List.of(), List.of(), Optional.empty(), 0);
@@ -55,6 +56,52 @@ public record PolicyState(
             local.forEach((port, one) -> subjects.put(port, tables.containers().get(one)));
             return new Enforced(network, tables, subjects, false);
         }
+    }
+
+    /** Without audited policies. */
+    public PolicyState(
+            Policies policies,
+            Map<Integer, Workload> localByPort,
+            Collection<Workload> workloads,
+            List<PolicyReport.Container> containers,
+            List<LocalEndpoint> unknown,
+            Optional<String> trouble,
+            long applyNanos,
+            Enforced enforced) {
+        this(
+                policies,
+                localByPort,
+                workloads,
+                containers,
+                unknown,
+                trouble,
+                applyNanos,
+                enforced,
+                PolicyAudit.none(policies));
+    }
+
+    /** Whether ports may read DNS answers. */
+    public boolean readsNames() {
+        return policies.hasDomainNames() || !audit.isEmpty();
+    }
+
+    /** The state without the annotations. It compiles all policies. */
+    PolicyState withAuditEnforced() {
+        PolicyTables tables =
+                PolicyCompiler.compile(
+                        audit.ifEnforced(), localByPort.values(), enforced.network());
+        Map<Integer, Sides> subjects = new HashMap<>(enforced.subjects());
+        localByPort.forEach((port, one) -> subjects.put(port, tables.containers().get(one)));
+        return new PolicyState(
+                audit.ifEnforced(),
+                localByPort,
+                workloads,
+                containers,
+                unknown,
+                trouble,
+                applyNanos,
+                new Enforced(
+                        enforced.network(), tables, subjects, enforced.keepsClientAddresses()));
     }
 
     /** Compiles the tables, without nodes and services. */
@@ -86,6 +133,7 @@ public record PolicyState(
                 unknown,
                 Optional.of(message),
                 applyNanos,
-                enforced);
+                enforced,
+                audit);
     }
 }

@@ -37,6 +37,9 @@ public final class PolicyStatus {
                                 state.localByPort().size(),
                                 state.workloads().size()));
         trouble.ifPresent(why -> page.append("trouble: ").append(why).append('\n'));
+        if (!state.audit().isEmpty()) {
+            page.append("audited, not enforced: ").append(state.audit().listed()).append('\n');
+        }
         for (PolicyReport.Container one : state.containers()) {
             page.append(
                     "  %s (%s)  incoming: %s  outgoing: %s%n"
@@ -108,7 +111,7 @@ public final class PolicyStatus {
         return listed(names, LISTED_MAX);
     }
 
-    private static List<String> listed(List<String> names, int limit) {
+    static List<String> listed(List<String> names, int limit) {
         if (names.size() <= limit) {
             return names;
         }

@@ -76,6 +76,15 @@ final class ServiceExplainer {
                 : all;
     }
 
+    /** Whether a connection to a frontend can reach one of its backends. */
+    boolean reaches(
+            ConnectionEnd client, ConnectionEnd frontend, Service service, Backend backend) {
+        ServicePath path = ServicePath.of(client, frontend, service, state.enforced());
+        return path.backends().contains(backend)
+                && backend(path, backend, mayLeave(path, path.backends())).outcome()
+                        == Explanation.Outcome.PASSES;
+    }
+
     /** The verdict at the client's port, where the packet still has the frontend's address. */
     private boolean mayLeave(ServicePath path, List<Backend> backends) {
         ConnectionEnd client = path.client();

@@ -1,6 +1,7 @@
 package weave.tools.policy.report;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,18 @@ public final class ServiceFindings {
     }
 
     public static List<Finding> of(Network network, PolicyTables tables) {
+        return find(network, tables, new HashMap<>());
+    }
+
+    /** The policies that a service's unchecked backends get past, each with one such finding. */
+    static Map<String, Finding> byPolicy(Network network, PolicyTables tables) {
+        Map<String, Finding> byPolicy = new HashMap<>();
+        find(network, tables, byPolicy);
+        return byPolicy;
+    }
+
+    private static List<Finding> find(
+            Network network, PolicyTables tables, Map<String, Finding> bypassed) {
         if (tables.containers().values().stream()
                 .allMatch(one -> one.egress() == PolicyTables.OPEN)) {
             return List.of();
@@ -53,7 +66,8 @@ public final class ServiceFindings {
         ServiceFindings finder = new ServiceFindings(network, tables);
         Map<String, Finding> byService = new TreeMap<>();
         for (Service service : suspects) {
-            finder.check(service).ifPresent(one -> byService.putIfAbsent(service.name(), one));
+            finder.check(service, bypassed)
+                    .ifPresent(one -> byService.putIfAbsent(service.name(), one));
         }
         return new ArrayList<>(byService.values());
     }
@@ -67,7 +81,7 @@ public final class ServiceFindings {
         return network.workload(backend.address()).isEmpty();
     }
 
-    private Optional<Finding> check(Service service) {
+    private Optional<Finding> check(Service service, Map<String, Finding> bypassed) {
         List<Backend> backends = network.eligible(service);
         for (int side : clients.keySet()) {
             List<Backend> forbidden =
@@ -85,6 +99,11 @@ public final class ServiceFindings {
                                     .findFirst()
                                     .map(one -> unchecked(side, service, one));
             if (finding.isPresent()) {
+                if (!network.isServedByNode(service)) {
+                    sides.get(side - 1)
+                            .policies()
+                            .forEach(name -> bypassed.putIfAbsent(name, finding.get()));
+                }
                 return finding;
             }
         }

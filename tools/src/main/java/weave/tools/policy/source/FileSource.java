@@ -126,7 +126,13 @@ public final class FileSource implements PolicySource {
             }
             adopt(loaded);
             int count = snapshot.policies().size() + snapshot.tiered().size();
-            LOG.log(Level.INFO, path + " read; policies: " + count);
+            int audited = snapshot.audited().names().size();
+            LOG.log(
+                    Level.INFO,
+                    path
+                            + " read; policies: "
+                            + count
+                            + (audited == 0 ? "" : ", audited: " + audited));
             changed.run();
         } catch (PolicyException broken) {
             reject(broken);

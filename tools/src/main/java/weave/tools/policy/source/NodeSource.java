@@ -54,4 +54,9 @@ public record NodeSource(HostService hosts, HostBehaviour behaviour) implements 
     public Set<AddressPrefix> finalAtBridge() {
         return hosts.finalAtBridge();
     }
+
+    @Override
+    public List<String> hostsWithoutAudit() {
+        return hosts.withoutAudit();
+    }
 }

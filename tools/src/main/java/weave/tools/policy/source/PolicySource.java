@@ -16,6 +16,7 @@ import weave.core.policy.Service;
 import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
 import weave.tools.daemon.findings.Finding;
+import weave.tools.policy.file.AuditedPolicies;
 import weave.tools.policy.file.LoadedPolicies;
 import weave.tools.support.task.Scheduler;
 
@@ -33,6 +34,7 @@ public interface PolicySource extends AutoCloseable {
      * @param services the services whose addresses hosts translate
      * @param nodes the hosts of the network, including this one
      * @param tiered the ClusterNetworkPolicies, in no particular order
+     * @param audited the policies that are in neither list, because they are not to be enforced
      */
     record Snapshot(
             List<NamespacePolicy> policies,
@@ -40,7 +42,19 @@ public interface PolicySource extends AutoCloseable {
             Collection<Workload> workloads,
             Collection<Service> services,
             List<Node> nodes,
-            List<TieredPolicy> tiered) {
+            List<TieredPolicy> tiered,
+            AuditedPolicies audited) {
+        /** Without audited policies. */
+        public Snapshot(
+                List<NamespacePolicy> policies,
+                Map<String, Map<String, String>> namespaces,
+                Collection<Workload> workloads,
+                Collection<Service> services,
+                List<Node> nodes,
+                List<TieredPolicy> tiered) {
+            this(policies, namespaces, workloads, services, nodes, tiered, AuditedPolicies.NONE);
+        }
+
         /** Without tiers. */
         public Snapshot(
                 List<NamespacePolicy> policies,
@@ -73,7 +87,13 @@ public interface PolicySource extends AutoCloseable {
         /** The policies of a file. */
         public static Snapshot of(LoadedPolicies file) {
             return new Snapshot(
-                    file.policies(), Map.of(), List.of(), List.of(), List.of(), file.tiered());
+                    file.policies(),
+                    Map.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    file.tiered(),
+                    file.audited());
         }
 
         /** Combines the snapshots of several sources. */
@@ -86,7 +106,10 @@ public interface PolicySource extends AutoCloseable {
                     all.stream().flatMap(one -> one.workloads.stream()).toList(),
                     all.stream().flatMap(one -> one.services.stream()).toList(),
                     NodeJoin.of(all.stream().map(Snapshot::nodes).toList()),
-                    all.stream().flatMap(one -> one.tiered.stream()).toList());
+                    all.stream().flatMap(one -> one.tiered.stream()).toList(),
+                    all.stream()
+                            .map(Snapshot::audited)
+                            .reduce(AuditedPolicies.NONE, AuditedPolicies::plus));
         }
     }
 
@@ -148,12 +171,17 @@ public interface PolicySource extends AutoCloseable {
         return AddressRanges.NONE;
     }
 
-    /** The DNS servers that this source trusts; asked only while a rule has a domain name. */
+    /** The DNS servers that this source trusts; asked only while ports read DNS answers. */
     default Optional<TrustedResolvers> resolvers(Network network) {
         return Optional.empty();
     }
 
-    /** Called with the policies of each update once they are enforced; must not block. */
+    /** The hosts that would enforce an audited policy. Does not block. */
+    default List<String> hostsWithoutAudit() {
+        return List.of();
+    }
+
+    /** Called with the enforced and audited policies of each update; must not block. */
     default void applied(Policies policies) {}
 
     /** The source's current error in one line; empty if there is none. */

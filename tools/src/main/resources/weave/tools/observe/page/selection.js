@@ -116,7 +116,8 @@ function actionsOf({ key, end, hasFlows }, expanded) {
 }
 
 /**
- * Denied flows first, then by name, so that rows stay in place while their numbers change.
+ * Denied flows first, then those that an audited policy would deny, then by name, so that rows stay
+ * in place while their numbers change.
  *
  * @param {Flow[]} flows
  * @param {number} seconds
@@ -125,7 +126,16 @@ function actionsOf({ key, end, hasFlows }, expanded) {
 function rowsOf(flows, seconds) {
     /** @param {Flow} flow */
     const keyOf = (flow) =>
-        [!flow.isDenied, selectionOf(flow), flow.service, flow.deniedAt, flow.policies].join(" ");
+        [
+            !flow.isDenied,
+            !flow.wouldDenyAt,
+            selectionOf(flow),
+            flow.service,
+            flow.deniedAt,
+            flow.policies,
+            flow.wouldDenyBy,
+            flow.answerExpired,
+        ].join(" ");
     return [...Map.groupBy(flows, keyOf)]
         .map(([key, alike]) => ({
             ...alike[0],
@@ -140,9 +150,17 @@ function rowsOf(flows, seconds) {
 function verdictCell(row) {
     const policies = el("small", { class: "line" }, row.policies?.join(", "));
     const target = { href: href({ select: selectionOf(row) }), title: "Explain" };
+    /** @param {string} text */
+    const remark = (text) => el("small", { class: "line" }, text);
+    const remarks = [
+        row.wouldDenyAt
+            ? remark(`Would be denied at ${row.wouldDenyAt} by ${row.wouldDenyBy?.join(", ")}`)
+            : null,
+        row.answerExpired ? remark("Its DNS answer has expired; see --policy-dns-grace") : null,
+    ];
     return row.isDenied
-        ? [sign("fail", ""), el("a", target, `Denied at ${row.deniedAt}`), policies]
-        : ["Allowed", policies];
+        ? [sign("fail", ""), el("a", target, `Denied at ${row.deniedAt}`), policies, ...remarks]
+        : [row.wouldDenyAt ? sign("warn", "") : null, "Allowed", policies, ...remarks];
 }
 
 function flowTable() {

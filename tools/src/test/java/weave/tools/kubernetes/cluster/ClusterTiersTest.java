@@ -150,8 +150,12 @@ class ClusterTiersTest {
         return StateStore.open(folder + "/");
     }
 
+    private List<TieredPolicy> policies() {
+        return tiers.all().map(TieredObject::policy).toList();
+    }
+
     private List<String> names() {
-        return tiers.policies().stream().map(TieredPolicy::name).toList();
+        return tiers.all().map(TieredObject::policy).map(TieredPolicy::name).toList();
     }
 
     private void awaitPolicies(String... names) throws InterruptedException {
@@ -218,19 +222,19 @@ class ClusterTiersTest {
         install(ALPHA);
         startDaemon();
         awaitPolicies("alpha");
-        List<TieredPolicy> before = tiers.policies();
+        List<TieredPolicy> before = policies();
 
         refuse(status, ALPHA_TIERS.path());
         awaitFinding("returned " + status);
         Finding finding = tiers.findings().getFirst();
         assertEquals("ClusterPoliciesUnreadable", finding.reason());
         assertTrue(finding.remedy().contains(remedy), finding::toString);
-        assertEquals(before, tiers.policies());
+        assertEquals(before, policies());
 
         startDaemon();
         awaitFinding("returned " + status);
         assertEquals(List.of(List.of("alpha")), published);
-        assertEquals(before, tiers.policies());
+        assertEquals(before, policies());
 
         objects.put(ALPHA_TIERS, policy("later", "{\"namespaces\": {}}"));
         refusals.clear();
@@ -340,9 +344,25 @@ class ClusterTiersTest {
         startDaemon();
         awaitPolicies("alpha");
 
-        ClusterRule rule = tiers.policies().getFirst().rules().getFirst();
+        ClusterRule rule = policies().getFirst().rules().getFirst();
         assertEquals(ClusterRule.Action.DENY, rule.action());
         assertEquals(List.of(), rule.connections().peers());
         assertTrue(tiers.trouble().orElseThrow().contains("alpha"), tiers.trouble()::toString);
+    }
+
+    @Test
+    void shouldStillOnlyAuditAPolicyWhenItIsRestoredWithoutTheServer() throws Exception {
+        ObjectNode audited = (ObjectNode) policy("alpha", "{\"namespaces\": {}}");
+        audited.withObject("/metadata/annotations").put("weaved.org/mode", "audit");
+        objects.put(ALPHA_TIERS, audited);
+        install(TierDefinition.ALPHA);
+        startDaemon();
+        awaitPolicies("alpha");
+
+        refuse(500, ALPHA_TIERS.path());
+        startDaemon();
+
+        awaitPolicies("alpha");
+        assertEquals(List.of(true), tiers.all().map(one -> one.meta().isAudited()).toList());
     }
 }

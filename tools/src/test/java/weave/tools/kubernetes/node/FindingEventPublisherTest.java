@@ -17,6 +17,7 @@ import weave.tools.daemon.findings.FindingReport;
 import weave.tools.kubernetes.FakeApiServer;
 import weave.tools.kubernetes.FakeCluster;
 import weave.tools.kubernetes.api.ApiClient;
+import weave.tools.kubernetes.api.ObjectWarning;
 
 class FindingEventPublisherTest {
     private final FakeCluster cluster = new FakeCluster();
@@ -152,5 +153,30 @@ class FindingEventPublisherTest {
         isRefused = false;
         events.publishDue("n1", list, at(6));
         assertEquals(List.of("denied: fix it"), messages());
+    }
+
+    @Test
+    void shouldGiveAnObjectOneEventInItsNamespaceWhenEveryNodeWarnsAboutIt() throws IOException {
+        var target =
+                new ObjectWarning.Target(
+                        "networking.k8s.io/v1", "NetworkPolicy", "shop", "db", "7");
+        List<ObjectWarning> list =
+                List.of(new ObjectWarning(target, "DomainNamesUnsupported", "old kernel", true));
+        for (String node : List.of("n1", "n2")) {
+            FindingEventPublisher events = events();
+            for (int second : List.of(0, 3, 6)) {
+                events.publishDueWarnings(node, list, at(second));
+            }
+        }
+
+        assertEquals(
+                List.of("7 node n1: old kernel"),
+                cluster.all("/api/v1/namespaces/shop/events").stream()
+                        .map(event ->
+                                event.at("/involvedObject/uid").asText()
+                                        + " "
+                                        + event.path("message").asText())
+                        .toList());
+        assertEquals(2, api.requests().size());
     }
 }

@@ -13,6 +13,7 @@ import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowCounts;
 import weave.tools.flows.model.FlowEnd;
 import weave.tools.flows.model.FlowJson;
+import weave.tools.flows.model.FlowRemarks;
 import weave.tools.flows.model.FlowReport;
 import weave.tools.support.http.Request;
 import weave.tools.support.http.Response;
@@ -34,7 +35,8 @@ final class RecordedFlows {
     private final List<Call> calls = new ArrayList<>();
 
     /** {@code rate} is in bytes per second, and 0 for a denied call. */
-    private record Call(String from, String to, int port, long rate, String domain) {}
+    private record Call(
+            String from, String to, int port, long rate, String domain, FlowRemarks remarks) {}
 
     /** Web calls the API, which calls the database; web may not. */
     static RecordedFlows threeTiers(long rate) {
@@ -105,12 +107,16 @@ final class RecordedFlows {
     }
 
     RecordedFlows call(String from, String to, int port, long rate) {
-        calls.add(new Call(from, to, port, rate, ""));
+        calls.add(new Call(from, to, port, rate, "", FlowRemarks.NONE));
         return this;
     }
 
     /** Adds HTTPS to two addresses of a domain name. */
     RecordedFlows callDomain(String from, String domain) {
+        return callDomain(from, domain, FlowRemarks.NONE);
+    }
+
+    RecordedFlows callDomain(String from, String domain, FlowRemarks remarks) {
         workloads.put(
                 domain,
                 Stream.of("203.0.113.1", "203.0.113.2")
@@ -126,7 +132,7 @@ final class RecordedFlows {
                                         Map.of(),
                                         List.of()))
                         .toList());
-        calls.add(new Call(from, domain, 443, 1_000, domain));
+        calls.add(new Call(from, domain, 443, 1_000, domain, remarks));
         return this;
     }
 
@@ -158,7 +164,8 @@ final class RecordedFlows {
                                         sources.get(at % sources.size()),
                                         targets.get(at % targets.size()),
                                         pairs)
-                                .withDomain(call.domain));
+                                .withDomain(call.domain)
+                                .withRemarks(call.remarks));
             }
         }
         List<FlowEnd> inventory =

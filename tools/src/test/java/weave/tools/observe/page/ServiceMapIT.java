@@ -21,6 +21,7 @@ import weave.testkit.Await;
 import weave.testkit.Privileged;
 import weave.testkit.Soak;
 import weave.tools.flows.model.Flow;
+import weave.tools.flows.model.FlowRemarks;
 import weave.tools.flows.model.FlowReport;
 import weave.tools.support.http.Response;
 
@@ -247,6 +248,19 @@ class ServiceMapIT {
         browser.awaitText(".selection tbody", "api.example.com");
         browser.activate(".expand");
         browser.awaitText(".graph", "203.0.113.2");
+    }
+
+    @Test
+    void shouldNameThePolicyAndTheGracePeriodWhenAnAuditWouldDenyAnExpiredName() {
+        FlowRemarks remarks =
+                new FlowRemarks(Flow.Verdict.DENIED_AT_EGRESS, List.of("sites"), true);
+        open(RecordedFlows.shop().callDomain("shop/api", "api.example.com", remarks));
+        browser.awaitText(".graph", "api.example.com");
+
+        browser.activate(".node[title^='api.example.com']");
+
+        browser.awaitText(".selection tbody", "Would be denied at egress by sites");
+        browser.awaitText(".selection tbody", "has expired; see --policy-dns-grace");
     }
 
     @Test

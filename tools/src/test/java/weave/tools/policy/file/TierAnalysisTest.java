@@ -52,6 +52,17 @@ class TierAnalysisTest {
         return Texts.tiered("base", "Baseline", 0, "{}", "egress", rules);
     }
 
+    private static String between(String name, String subject, String key, String rules) {
+        return """
+        ---
+        apiVersion: policy.networking.k8s.io/v1alpha2
+        kind: ClusterNetworkPolicy
+        metadata: {name: %s}
+        spec: {tier: Admin, priority: 1, subject: %s, %s: [%s]}
+        """
+                .formatted(name, subject, key, rules);
+    }
+
     private List<String> warnings(String... policies) throws IOException {
         List<String> messages = new ArrayList<>();
         Path file = Files.writeString(folder.resolve("p.yaml"), String.join("", policies));
@@ -285,5 +296,22 @@ class TierAnalysisTest {
             }
         }
         return reached;
+    }
+
+    @Test
+    void shouldWarnUntilItsRuleIsAddedWhenANodePortGetsPastADenyBetweenNamespaces()
+            throws IOException {
+        String red = "{namespaces: {matchLabels: {team: red}}}";
+        String blue = "{namespaces: {matchLabels: {team: blue}}}";
+        String ingress = between("in", blue, "ingress", "{action: Deny, from: [" + red + "]}");
+        String toBlue = "{action: Deny, to: [" + blue + "]}";
+
+        assertWarns("in: spec.ingress[0] does not stop pods that use a NodePort", ingress);
+        String rule =
+                warnings(between("out", red, "egress", toBlue)).getFirst().split(": add ", 2)[1];
+
+        assertWarns("egress Deny of this subject", ingress, between("out", red, "egress", rule));
+        assertSilent(ingress, between("out", red, "egress", toBlue + ", " + rule));
+        assertSilent(between("own", red, "ingress", "{action: Deny, from: [" + red + "]}"));
     }
 }

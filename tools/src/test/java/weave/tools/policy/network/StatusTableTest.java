@@ -35,7 +35,7 @@ class StatusTableTest {
 
     private static String digest(String file) {
         LoadedPolicies loaded = Texts.load(file);
-        return PolicyDigest.of(loaded.policies(), loaded.tiered());
+        return PolicyDigest.of(loaded.policies(), loaded.tiered(), loaded.audited());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package weave.tools.policy.report;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,10 +26,12 @@ import weave.core.policy.Protocol;
 import weave.core.policy.Service;
 import weave.core.policy.Service.Backend;
 import weave.core.policy.Service.Kind;
+import weave.core.policy.TieredPolicy;
 import weave.core.policy.Workload;
 import weave.tools.policy.Texts;
 import weave.tools.policy.file.PolicyException;
 import weave.tools.policy.source.LocalEndpoint;
+import weave.tools.policy.source.NodeSource;
 
 /** {@code explain} with nodes and services, on node1, which runs client and near. */
 class ServiceExplainerTest {
@@ -40,6 +44,7 @@ class ServiceExplainerTest {
 
     private boolean isEgressToNodeAllowed;
     private boolean areTablesClosed;
+    private List<TieredPolicy> tiered = List.of();
 
     private static AddressPrefix ip(String text) {
         return AddressPrefix.parse(text).orElseThrow();
@@ -84,8 +89,8 @@ class ServiceExplainerTest {
 
     private PolicyState state() {
         Policies policies =
-                new Policies(
-                        List.of(),
+                Policies.of(
+                        tiered,
                         Texts.policies(
                                 policy(
                                         "client",
@@ -97,8 +102,7 @@ class ServiceExplainerTest {
                                 policy(
                                         "hook",
                                         "ingress: [{from: [{ipBlock: {cidr: 192.0.2.0/24}}]}]")),
-                        List.of(),
-                        Map.of());
+                        Map.of("shop", Map.of("kubernetes.io/metadata.name", "shop")));
         List<Service> services = new ArrayList<>();
         Backend near = backend("10.32.0.6", "node1");
         Backend hook = backend("10.44.0.3", "node2");
@@ -111,7 +115,10 @@ class ServiceExplainerTest {
         services.addAll(service("mixed", 7, near, backend("198.51.100.1", "")));
         services.addAll(service("cached", 8, near));
         List<Workload> all = List.of(CLIENT, NEAR, FAR, HOOK);
-        List<Node> nodes = List.of(node(1, "10.32.0.1"), node(2, "10.44.0.0"), node(3, ""));
+        List<Node> nodes =
+                Stream.of(node(1, "10.32.0.1"), node(2, "10.44.0.0"), node(3, ""))
+                        .map(NodeSource::withHostnameLabel)
+                        .toList();
         Network network = new Network(all, nodes, services, isEgressToNodeAllowed);
         Map<Integer, Workload> local = Map.of(7, CLIENT, 8, NEAR);
         PolicyTables tables = PolicyCompiler.compile(policies, local.values(), network);
@@ -248,5 +255,35 @@ class ServiceExplainerTest {
                 () ->
                         new ConnectionExplainer(PolicyState.NONE, LearnedNames.NONE)
                                 .explain("10.0.0.1", "10.0.0.2", ""));
+    }
+
+    @Test
+    void shouldWarnUntilItsRulesAreAddedWhenANodePortGetsPastAnAdminDeny() {
+        String deny =
+                Texts.tiered(
+                        "in",
+                        "Admin",
+                        1,
+                        "{matchLabels: {app: hook}}",
+                        "ingress",
+                        "Deny {namespaces: {}}");
+        tiered = Texts.load(deny).tiered();
+
+        String direct = explain("client", "hook", "8080");
+
+        assertTrue(
+                direct.contains(": does not pass")
+                        && direct.contains(
+                                "warning: Admin policy in, rule ingress[0] does not stop a"
+                                        + " connection to service shop/hooks"),
+                direct);
+        assertTrue(explain("client", "192.0.2.12", "30002").contains("warning: "));
+        String rules = direct.split("for the source: ", 2)[1].strip();
+        String closing =
+                Texts.tiered("out", "Admin", 2, "{matchLabels: {app: client}}", "egress")
+                        .replace("egress: []", rules);
+        tiered = Texts.load(deny + closing).tiered();
+        assertFalse(explain("client", "hook", "8080").contains("warning"));
+        assertTrue(explain("client", "192.0.2.12", "30002").contains("30002: does not pass"));
     }
 }
