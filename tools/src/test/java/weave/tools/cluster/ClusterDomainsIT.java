@@ -180,8 +180,8 @@ class ClusterDomainsIT {
                             description
                                     .get()
                                     .matches(
-                                            "(?s)(?=.*supported only with Accept)(?=.*expected"
-                                                    + " audit or enforce).*"));
+                                            "(?s)(?=.*only with Accept; the policy denies all"
+                                                    + " egress)(?=.*expected audit or enforce).*"));
         } finally {
             cluster.kubectl("delete clusternetworkpolicy by-name");
         }

@@ -74,7 +74,11 @@ class PolicyRolloutIT {
                     "if the audited policies were enforced:",
                     "443: does not pass",
                     "only as other.test");
-            assertHas(weave("policy", "suggest"), "domainNames: [api.wild.test, other.test]");
+            assertHas(
+                    weave("policy", "suggest"),
+                    "domainNames: [api.wild.test]",
+                    "Denied by: audited",
+                    "domainNames: [other.test]");
             site.awaitFinding(
                     "policies",
                     "PoliciesAudited: these policies are audited, not enforced: audited");

@@ -300,7 +300,7 @@ public final class PolicyEnforcer implements AutoCloseable {
         before.ifPresent(Epoch::remove);
         before = Optional.empty();
         WatchedNames reading = watched.plusEnforced(tables.domains(), subjects);
-        boolean needsDomains = tables.domains().isNeeded() || !reading.ports().isEmpty();
+        boolean needsDomains = tables.domains().isNeeded() || !reading.equals(WatchedNames.NONE);
         if (needsDomains) {
             programs.addDomains();
             programs.learning()

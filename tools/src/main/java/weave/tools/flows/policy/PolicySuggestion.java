@@ -21,6 +21,7 @@ import weave.core.policy.PortSet;
 import weave.core.policy.Workload;
 import weave.tools.flows.model.Flow;
 import weave.tools.flows.model.FlowEnd;
+import weave.tools.flows.model.FlowRemarks;
 import weave.tools.flows.model.FlowReport;
 import weave.tools.flows.policy.Observation.Category;
 import weave.tools.mesh.hosts.KnownHosts;
@@ -47,7 +48,7 @@ public final class PolicySuggestion {
     private final Map<FlowEnd, List<PolicyDraft>> draftsByContainer = new HashMap<>();
     private final List<String> notes = new ArrayList<>();
 
-    /** The denied flows that have got a domain rule. */
+    /** The denied flows that a suggested domain rule allows. */
     private final Set<Flow> allowedByName = new HashSet<>();
 
     public PolicySuggestion(Observation observation, KnownHosts hosts) {
@@ -197,7 +198,9 @@ public final class PolicySuggestion {
             boolean isAllowed =
                     port.minus(draft.domains().byName().getOrDefault(flow.domain(), PortSet.NONE))
                             .isEmpty();
-            if (!isAllowed && draft.deniedDomains().allow(flow.domain(), port)) {
+            if (isAllowed) {
+                allowedByName.add(flow);
+            } else if (draft.deniedDomains().allow(flow.domain(), port)) {
                 draft.denyingPolicies().addAll(flow.policies());
                 allowedByName.add(flow);
             }
@@ -231,7 +234,7 @@ public final class PolicySuggestion {
                         && subject.equals(flow.source())
                         && NameSyntax.isHostName(flow.domain());
         for (PolicyDraft draft : draftsByContainer.get(inventory.current(subject))) {
-            if (isNamed && draft.domains().allow(flow.domain(), ports)) {
+            if (isNamed && allowName(draft, flow, ports)) {
                 continue;
             }
             if (remote.kind() == FlowEnd.Kind.EXTERNAL) {
@@ -247,6 +250,16 @@ public final class PolicySuggestion {
                                 + " observed.");
             }
         }
+    }
+
+    /** Keeps the names that an audited policy would deny apart, so that the user reviews them. */
+    private static boolean allowName(PolicyDraft draft, Flow flow, PortSet ports) {
+        FlowRemarks remarks = flow.remarks();
+        if (remarks.audit() != Flow.Verdict.DENIED_AT_EGRESS || remarks.isAnswerExpired()) {
+            return draft.domains().allow(flow.domain(), ports);
+        }
+        draft.denyingPolicies().addAll(remarks.auditPolicies());
+        return draft.deniedDomains().allow(flow.domain(), ports);
     }
 
     private Stream<RulePeer> peers(FlowEnd end) {

@@ -71,7 +71,7 @@ final class PolicyYaml {
         }
         if (!draft.deniedDomains().byName().isEmpty()) {
             text.append("---\n");
-            comment("These names were DENIED: remove those that must stay blocked.");
+            comment("These names were DENIED, or would be: remove those that must stay blocked.");
             List<String> tiered =
                     draft.denyingPolicies().stream().filter(name -> !name.contains("/")).toList();
             if (!tiered.isEmpty()) {

@@ -73,7 +73,7 @@ record PolicyMeta(String apiVersion, String uid, Optional<String> mode, String m
                 key -> {
                     if (key.equals(PolicyMode.ANNOTATION)) {
                         texts.put("mode", ApiClient.oneLine(in.getValueAsString("")));
-                    } else if (PolicyMode.isMisspelt(key)) {
+                    } else if (PolicyMode.isMisspelt(key, in.getValueAsString(""))) {
                         texts.put("misspelt", key);
                     }
                 });

@@ -5,8 +5,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.core.policy.TieredPolicy;
 import weave.tools.daemon.findings.Finding;
@@ -54,8 +56,21 @@ record TieredObject(TieredPolicy policy, String parseError, PolicyMeta meta, Str
                 "ClusterNetworkPolicy",
                 "",
                 policy.name(),
-                parseError.isEmpty() ? "" : parseError + "; " + TieredPolicyParser.EFFECT_OF_FAULT,
+                parseError.isEmpty() ? "" : parseError + "; " + effectOfFault(),
                 Optional.ofNullable(shortfalls.get(policy.name())));
+    }
+
+    /** Only a faulty rule has no peers. */
+    private String effectOfFault() {
+        String closed =
+                policy.rules().stream()
+                        .filter(rule -> rule.connections().peers().isEmpty())
+                        .map(rule -> rule.direction().name().toLowerCase(Locale.ROOT))
+                        .distinct()
+                        .collect(Collectors.joining(" and "));
+        return closed.isEmpty()
+                ? TieredPolicyParser.EFFECT_OF_FAULT
+                : "the policy denies all " + closed + " of its pods that no earlier rule decides";
     }
 
     private static TieredObject of(String name, PolicyMeta meta, JsonNode spec) {

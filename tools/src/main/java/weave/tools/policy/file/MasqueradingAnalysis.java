@@ -1,5 +1,6 @@
 package weave.tools.policy.file;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -51,15 +52,20 @@ final class MasqueradingAnalysis {
     /** Warns once for each policy. */
     void run(List<AnalysedRule> ingress) {
         for (AnalysedRule rule : ingress) {
-            if (isAdminDeny(rule)
-                    && otherNamespaces(rule)
-                            .anyMatch(clients ->
-                                    !deniesEgress(clients, rule.subject())
-                                            || !closesNodePorts(clients))) {
+            if (!isAdminDeny(rule)) {
+                continue;
+            }
+            List<String> missing = new ArrayList<>();
+            if (otherNamespaces(rule).anyMatch(clients -> !deniesEgress(clients, rule.subject()))) {
+                missing.add("a Deny to this policy's subject");
+            }
+            if (otherNamespaces(rule).anyMatch(clients -> !closesNodePorts(clients))) {
+                missing.add(ClosingRules.NODE_PORTS);
+            }
+            if (!missing.isEmpty()) {
                 warn(
                         rule,
-                        "give the clients an Admin egress Deny of this subject, and "
-                                + ClosingRules.NODE_PORTS);
+                        "add to the clients' Admin egress rules " + String.join(", and ", missing));
             }
         }
         for (AnalysedRule rule : egressDenies) {

@@ -276,6 +276,7 @@ public final class PolicyFile {
                     object.allowOnly("apiVersion", "kind", "metadata", "items")
                             .list("items")
                             .close();
+                    PolicyMode.refuseOnList(object);
                     return;
                 }
                 case "NetworkPolicy" -> acceptNetworkPolicy(object);

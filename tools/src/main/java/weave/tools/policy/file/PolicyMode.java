@@ -2,6 +2,7 @@ package weave.tools.policy.file;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import weave.tools.support.EditDistance;
 
@@ -15,6 +16,8 @@ public final class PolicyMode {
 
     private static final int TYPOS_MAX = 2;
 
+    private static final Pattern SIMILAR = Pattern.compile("weaved?(\\.[a-z]+)?[/.](mode|audit)");
+
     private PolicyMode() {}
 
     public static boolean isValid(String value) {
@@ -22,10 +25,11 @@ public final class PolicyMode {
     }
 
     /** Whether another key was probably meant to be the annotation's. */
-    public static boolean isMisspelt(String key) {
+    public static boolean isMisspelt(String key, String value) {
         String lower = key.toLowerCase(Locale.ROOT);
         return !key.equals(ANNOTATION)
-                && (lower.equals("weaved.org/audit")
+                && (SIMILAR.matcher(lower).matches()
+                        || (lower.equals("mode") && value.equals(AUDIT))
                         || EditDistance.isAtMost(TYPOS_MAX, lower, ANNOTATION));
     }
 
@@ -39,18 +43,34 @@ public final class PolicyMode {
         return metadata.find(map).flatMap(entries -> entries.findIncludingNull(ANNOTATION));
     }
 
+    /** Refuses an annotation on a list, whose items would otherwise be enforced by surprise. */
+    static void refuseOnList(PolicyField list) {
+        Optional<PolicyField> mode =
+                list.find("metadata").flatMap(meta -> find(meta, "annotations"));
+        if (mode.isPresent()) {
+            throw mode.get().invalid("it on each item of the list");
+        }
+    }
+
     /** Reports the mistakes that leave a policy enforced although its author meant to audit it. */
     static void check(PolicyField metadata, ProblemCollector problems) {
-        String ignored = " has no effect: write the annotation " + ANNOTATION + ": " + AUDIT;
+        String ignored =
+                " has no effect, so the policy is enforced: write the annotation "
+                        + ANNOTATION
+                        + ": "
+                        + AUDIT;
         find(metadata, "annotations")
                 .filter(mode -> !isValid(mode.node().text()))
-                .ifPresent(
-                        mode -> problems.invalid(PolicyProblem.Kind.NONCONFORMING, mode, EXPECTED));
+                .ifPresent(mode ->
+                        problems.invalid(
+                                PolicyProblem.Kind.NONCONFORMING,
+                                mode,
+                                EXPECTED + ", so the policy is enforced"));
         Stream.concat(
                         find(metadata, "labels").stream(),
                         metadata.find("annotations").stream()
                                 .flatMap(PolicyField::children)
-                                .filter(one -> isMisspelt(one.node().key())))
+                                .filter(one -> isMisspelt(one.node().key(), one.node().text())))
                 .forEach(
                         one -> problems.add(PolicyProblem.Kind.IGNORED, one, one.path() + ignored));
     }

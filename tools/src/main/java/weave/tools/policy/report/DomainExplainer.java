@@ -54,7 +54,10 @@ final class DomainExplainer {
         Optional<Integer> port = side.flatMap(_ -> localPort());
         unsupported = port.flatMap(_ -> names.unsupported().get());
         tables = names;
-        resolving = localPort().filter(_ -> !destination.isDomain() && isLearnable());
+        resolving =
+                localPort()
+                        .filter(_ ->
+                                state.readsNames() && !destination.isDomain() && isLearnable());
         learned =
                 resolving
                         .filter(_ -> side.isPresent())

@@ -37,7 +37,7 @@ record MasqueradingGap(PolicyState state, EndResolver resolver, ServiceExplainer
             ConnectionEnd destination,
             Optional<Service> frontend,
             PortSet port) {
-        if (client.workload().isEmpty()) {
+        if (client.workload().isEmpty() || state.policies().tieredRules().findAny().isEmpty()) {
             return Optional.empty();
         }
         Predicate<Backend> isAsked =

@@ -85,7 +85,7 @@ public record PolicyState(
         return policies.hasDomainNames() || !audit.isEmpty();
     }
 
-    /** The state without the annotations. It compiles all policies. */
+    /** The state in which the audited policies are enforced too. It compiles all policies. */
     PolicyState withAuditEnforced() {
         PolicyTables tables =
                 PolicyCompiler.compile(
@@ -100,8 +100,8 @@ public record PolicyState(
                 unknown,
                 trouble,
                 applyNanos,
-                new Enforced(
-                        enforced.network(), tables, subjects, enforced.keepsClientAddresses()));
+                new Enforced(enforced.network(), tables, subjects, enforced.keepsClientAddresses()),
+                audit);
     }
 
     /** Compiles the tables, without nodes and services. */

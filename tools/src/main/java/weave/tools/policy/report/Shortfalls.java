@@ -26,7 +26,7 @@ public final class Shortfalls {
             }
         }
         state.trouble()
-                .map(why -> Finding.fail(Reasons.SERVICE_TROUBLE, "policy", why, ""))
+                .map(why -> Finding.warn(Reasons.SERVICE_TROUBLE, "policy", why, ""))
                 .ifPresent(finding ->
                         tables.sides().stream()
                                 .flatMap(side -> side.policies().stream())

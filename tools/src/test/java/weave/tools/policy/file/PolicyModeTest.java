@@ -2,6 +2,7 @@ package weave.tools.policy.file;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -51,6 +52,9 @@ class PolicyModeTest {
                         + " true",
                 "annotations: {weave.org/mode: audit}    | has no effect",
                 "annotations: {weaved.org/audit: 'true'} | has no effect",
+                "annotations: {weaved.io/mode: audit}    | has no effect",
+                "annotations: {weave.works/mode: audit}  | has no effect",
+                "annotations: {mode: audit}              | has no effect",
                 "labels: {weaved.org/mode: audit}        | has no effect"
             })
     void shouldEnforceAndSaySoWhenTheAnnotationHasAMistake(String metadata, String message) {
@@ -61,6 +65,17 @@ class PolicyModeTest {
                 2,
                 loaded.findings().stream().filter(one -> one.message().contains(message)).count(),
                 loaded.findings()::toString);
+    }
+
+    @Test
+    void shouldRefuseTheFileWhenTheAnnotationIsOnAList() {
+        String list = "{apiVersion: v1, kind: List, metadata: {%s}, items: []}";
+
+        PolicyException refusal =
+                assertThrows(PolicyException.class, () -> Texts.load(list.formatted(AUDIT)));
+
+        assertTrue(refusal.getMessage().contains("on each item"), refusal::getMessage);
+        assertEquals(List.of(), Texts.load(list.replace("{%s}", "''")).policies());
     }
 
     @Test

@@ -310,7 +310,8 @@ class TierAnalysisTest {
         String rule =
                 warnings(between("out", red, "egress", toBlue)).getFirst().split(": add ", 2)[1];
 
-        assertWarns("egress Deny of this subject", ingress, between("out", red, "egress", rule));
+        assertWarns(
+                "a Deny to this policy's subject", ingress, between("out", red, "egress", rule));
         assertSilent(ingress, between("out", red, "egress", toBlue + ", " + rule));
         assertSilent(between("own", red, "ingress", "{action: Deny, from: [" + red + "]}"));
     }

@@ -4,7 +4,6 @@ import static weave.linux.bpf.BpfConstants.BPF_ANY;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_loop;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.GREATER;
-import static weave.linux.bpf.Condition.LESS;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Condition.SIGNED_LESS;
 import static weave.linux.bpf.Register.R0;
@@ -224,8 +223,7 @@ final class DnsSnooper {
 
     private void saveStream(Label lost) {
         Label saved = new Label("partial answer saved");
-        asm.load(R1, Scratch.of(Scratch.OFFSET)).load(R2, Scratch.of(Scratch.END));
-        asm.jumpIf32(R1, LESS, R2, lost);
+
         pipeline.copy(stream.get(Stream.SEQUENCE), Scratch.of(Scratch.NEXT_SEQUENCE));
         ContainerRing.STREAMS.store(pipeline, flow, stream, lost);
         pipeline.delete(Table.DNS_DORMANT, flow);
@@ -264,6 +262,7 @@ final class DnsSnooper {
         resumeStream(lost);
         asm.label(parse);
         runParser();
+        asm.jumpIf32(R0, EQUAL, STEPS_MAX, lost);
         pipeline.jumpIf(pipeline.protocol(), EQUAL, PacketParser.TCP, save);
         pipeline.jumpIf(pipeline.isFirstFragment, EQUAL, 0, done);
         pipeline.jumpIf(stream.get(Stream.PHASE), EQUAL, AnswerPhase.IDLE.number(), done);
@@ -388,6 +387,7 @@ final class DnsSnooper {
         asm.label(loaded);
     }
 
+    /** R0 is then the number of steps. */
     private void runParser() {
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location pointers = pipeline.stack.allocate(AnswerParser.Pointers.LAYOUT);

@@ -203,8 +203,8 @@ final class RelatedPackets {
         }
         asm.store(Connection.EXPIRES.at(R9), 0);
         ServiceTranslator.handToKubeProxy(pipeline);
-        asm.label(done);
         pipeline.mergeStates();
+        asm.label(done);
     }
 
     /** Ends the stage for an ICMP error. */
