@@ -223,7 +223,6 @@ final class DnsSnooper {
 
     private void saveStream(Label lost) {
         Label saved = new Label("partial answer saved");
-
         pipeline.copy(stream.get(Stream.SEQUENCE), Scratch.of(Scratch.NEXT_SEQUENCE));
         ContainerRing.STREAMS.store(pipeline, flow, stream, lost);
         pipeline.delete(Table.DNS_DORMANT, flow);
