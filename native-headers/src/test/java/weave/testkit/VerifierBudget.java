@@ -21,6 +21,9 @@ public final class VerifierBudget {
                         .filter(line -> line.startsWith("verified_insns:"))
                         .map(line -> Integer.valueOf(line.replaceAll("\\D", "")))
                         .toList();
+        counts.stream()
+                .max(Integer::compare)
+                .ifPresent(most -> System.out.println("most verified instructions: " + most));
         assertTrue(
                 counts.stream().allMatch(count -> count <= INSTRUCTIONS),
                 "the verifier processed more than " + INSTRUCTIONS + " instructions: " + counts);

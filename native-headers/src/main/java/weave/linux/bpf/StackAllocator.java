@@ -4,7 +4,20 @@ package weave.linux.bpf;
 public final class StackAllocator {
     private static final int SIZE_MAX = 512;
 
+    private final int limit;
     private int used;
+
+    /** For a program of one function. */
+    public StackAllocator() {
+        this(0);
+    }
+
+    /**
+     * @param reserved the bytes that the functions which it calls need
+     */
+    public StackAllocator(int reserved) {
+        this.limit = SIZE_MAX - reserved;
+    }
 
     /** Frees, when it is closed, everything that was allocated since it was opened. */
     public interface Scope extends AutoCloseable {
@@ -25,12 +38,17 @@ public final class StackAllocator {
     public Location allocate(int size) {
         int alignment = Math.min(Long.BYTES, Integer.highestOneBit(size));
         int end = Math.ceilDiv(used + size, alignment) * alignment;
-        if (end > SIZE_MAX) {
+        if (end > limit) {
             throw new IllegalStateException(
-                    "the stack has " + SIZE_MAX + " bytes, and " + end + " are needed");
+                    "the stack has " + limit + " bytes, and " + end + " are needed");
         }
         used = end;
         return new Location(Register.R10, -end, size);
+    }
+
+    /** The bytes that are still free, in whole words. */
+    public int available() {
+        return (limit - used) / Long.BYTES * Long.BYTES;
     }
 
     /** Everything that is allocated now. */

@@ -81,6 +81,14 @@ class BpfLayoutTest {
     }
 
     @Test
+    void shouldRefuseAnAllocationWhenItNeedsTheReservedBytes() {
+        StackAllocator stack = new StackAllocator(32);
+        stack.allocate(1);
+        assertEquals(-480, stack.allocate(stack.available()).offset());
+        assertThrows(IllegalStateException.class, () -> stack.allocate(1));
+    }
+
+    @Test
     void shouldRefuseAFieldWhenItIsMisalignedOrLate() {
         Struct struct = new Struct();
         struct.u8();

@@ -38,7 +38,7 @@ import weave.linux.bpf.Struct;
 /**
  * The callback of {@code bpf_loop} that reads DNS answers (RFC 1035). Each call reads one byte or
  * skips some, and all state is in the {@link Scratch}, so a message may be split anywhere. It has
- * no stack, all of which the main function may need.
+ * no stack, because the main function needs nearly all of it.
  *
  * <p>If the question matches a pattern, it stands for every A and AAAA record of the answer
  * section. The target of an alias stands for the addresses at the end of the {@link AliasChain}.

@@ -36,8 +36,11 @@ class ProgramWriter {
     /** The room for the keys and values that a stage builds on the stack. */
     private static final int TEMPORARY_BYTES = 96;
 
+    /** What Linux 6.1 charges for a callback, even one without variables. */
+    private static final int CALLBACK_BYTES = 32;
+
     final BpfAssembler asm = new BpfAssembler();
-    final StackAllocator stack = new StackAllocator();
+    final StackAllocator stack = new StackAllocator(CALLBACK_BYTES);
     final EndpointMaps maps;
 
     ProgramWriter(EndpointMaps maps) {
@@ -133,7 +136,7 @@ class ProgramWriter {
      */
     final void clearFreeStack() {
         try (StackAllocator.Scope _ = stack.scope()) {
-            clear(stack.allocate(TEMPORARY_BYTES));
+            clear(stack.allocate(Math.min(TEMPORARY_BYTES, stack.available())));
         }
     }
 
