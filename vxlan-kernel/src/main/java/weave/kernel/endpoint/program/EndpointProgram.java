@@ -221,6 +221,9 @@ public final class EndpointProgram {
             allowBypass();
         }
         related.acceptTracked();
+        if (pipeline.isOutbound) {
+            related.writeFirstFragmentCheck();
+        }
     }
 
     private void allowBypass() {

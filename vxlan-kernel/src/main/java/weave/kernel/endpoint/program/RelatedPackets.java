@@ -48,6 +48,9 @@ final class RelatedPackets {
     /** Stores {@link Pipeline#key}, and accepts the packet. */
     private final Label record = new Label("record a related entry");
 
+    private final Label firstFragment = new Label("outbound first fragment");
+    private final Label fragmentChecked = new Label("early fragments followed");
+
     RelatedPackets(Pipeline pipeline) {
         this.pipeline = pipeline;
         this.asm = pipeline.asm;
@@ -193,18 +196,23 @@ final class RelatedPackets {
 
     /** Netfilter can reassemble a datagram only if the port translates none of its fragments. */
     void followEarlyFragments() {
-        Label done = new Label("no fragment came before");
-        pipeline.jumpIf(pipeline.isFirstFragment, EQUAL, 0, done);
-        pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.UDP, done);
+        pipeline.jumpIf(pipeline.isFirstFragment, NOT_EQUAL, 0, firstFragment);
+        asm.label(fragmentChecked);
+    }
+
+    /** The rest of {@link #followEarlyFragments}, out of line: other packets then take no jump. */
+    void writeFirstFragmentCheck() {
+        asm.label(firstFragment);
+        pipeline.jumpIf(pipeline.protocol(), NOT_EQUAL, PacketParser.UDP, fragmentChecked);
         try (StackAllocator.Scope _ = pipeline.stack.scope()) {
             Location key = pipeline.stack.allocate(ConnectionKey.LAYOUT);
             fragmentKey(key, ConnectionKey.EARLY_FRAGMENTS);
-            pipeline.findLive(key, done);
+            pipeline.findLive(key, fragmentChecked);
         }
         asm.store(Connection.EXPIRES.at(R9), 0);
         ServiceTranslator.handToKubeProxy(pipeline);
         pipeline.mergeStates();
-        asm.label(done);
+        asm.jump(fragmentChecked);
     }
 
     /** Ends the stage for an ICMP error. */
