@@ -435,7 +435,7 @@ public final class PolicyEnforcer implements AutoCloseable {
     }
 
     public synchronized TablePressure pressure() {
-        return Counters.pressure(maps.of(Table.PRESSURE));
+        return Counters.pressure(maps);
     }
 
     private static List<Link> ports(List<Link> links, String bridge) {

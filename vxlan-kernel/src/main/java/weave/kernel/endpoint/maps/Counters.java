@@ -42,7 +42,7 @@ public final class Counters {
         private DropCount() {}
     }
 
-    /** What a lack of room in a table has caused. */
+    /** What a full connection table has caused. */
     public static final class Pressure {
         static final Struct LAYOUT = new Struct();
 
@@ -50,12 +50,21 @@ public final class Counters {
         public static final Field EVICTED_PENDING = LAYOUT.u64();
         public static final Field UNTRACKED = LAYOUT.u64();
         public static final Field REFUSED = LAYOUT.u64();
+
+        private Pressure() {}
+    }
+
+    /** Totals of dropped packets. */
+    public static final class Losses {
+        static final Struct LAYOUT = new Struct();
+
+        /** Another connection has their addresses and ports after translation. */
         public static final Field COLLIDED = LAYOUT.u64();
 
         /** All packets that {@link Table#DROPS} has counted, which may have evicted their kind. */
         public static final Field BLOCKED = LAYOUT.u64();
 
-        private Pressure() {}
+        private Losses() {}
     }
 
     /** When a port's marks expire, in ticks of {@link Clock}. */
@@ -107,15 +116,16 @@ public final class Counters {
                 reason == DropKey.SPOOFED);
     }
 
-    public static TablePressure pressure(BpfMap counters) {
-        MemorySegment all = MapEntries.first(counters);
+    public static TablePressure pressure(EndpointMaps maps) {
+        MemorySegment all = MapEntries.first(maps.of(Table.PRESSURE));
+        MemorySegment losses = MapEntries.first(maps.of(Table.LOSSES));
         return new TablePressure(
                 Pressure.EVICTED_FINISHED.get(all),
                 Pressure.EVICTED_PENDING.get(all),
                 Pressure.UNTRACKED.get(all),
                 Pressure.REFUSED.get(all),
-                Pressure.COLLIDED.get(all),
-                Pressure.BLOCKED.get(all));
+                Losses.COLLIDED.get(losses),
+                Losses.BLOCKED.get(losses));
     }
 
     public static PathTraffic traffic(BpfMap map) {

@@ -39,6 +39,7 @@ public enum Table {
     MACS(BPF_MAP_TYPE_LPM_TRIE, SourceTable.OwnerKey.LAYOUT, MacTable.LAYOUT, 1 << 20),
     OVERFLOWS(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Counters.Marks.LAYOUT, Counters.Marks.PORTS),
     PRESSURE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Counters.Pressure.LAYOUT, 1),
+    LOSSES(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, Counters.Losses.LAYOUT, 1),
     RULE_STATE(BPF_MAP_TYPE_ARRAY, Scalar.LAYOUT, RuleTable.RuleState.LAYOUT, 1),
     RULE_ROLES(BPF_MAP_TYPE_LPM_TRIE, GroupKey.LAYOUT, RuleTable.Roles.LAYOUT, 1 << 20),
     HOST(BPF_MAP_TYPE_LPM_TRIE, HostIdentity.Sender.LAYOUT, Scalar.LAYOUT, 1 << 18),

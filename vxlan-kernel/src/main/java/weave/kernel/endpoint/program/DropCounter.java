@@ -37,7 +37,7 @@ final class DropCounter {
             pipeline.update(Table.DROPS, key, value, BPF_ANY);
         }
         asm.label(counted);
-        Overflow.count(pipeline, Counters.Pressure.BLOCKED);
+        Overflow.countLoss(pipeline, Counters.Losses.BLOCKED);
     }
 
     private static Location key(Pipeline pipeline) {

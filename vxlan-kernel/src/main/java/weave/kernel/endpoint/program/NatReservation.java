@@ -103,7 +103,7 @@ final class NatReservation {
                 .store(
                         Connection.FLAGS.at(R8),
                         Connection.COLLIDED | Connection.RESERVED | Connection.BRIDGED);
-        Overflow.count(pipeline, Counters.Pressure.COLLIDED);
+        Overflow.countLoss(pipeline, Counters.Losses.COLLIDED);
         asm.jump(pipeline.drop);
     }
 

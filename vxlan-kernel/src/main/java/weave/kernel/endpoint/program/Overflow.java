@@ -32,8 +32,16 @@ final class Overflow {
     private Overflow() {}
 
     static void count(Pipeline pipeline, Field counter) {
+        increment(pipeline, Table.PRESSURE, counter);
+    }
+
+    static void countLoss(Pipeline pipeline, Field counter) {
+        increment(pipeline, Table.LOSSES, counter);
+    }
+
+    private static void increment(Pipeline pipeline, Table table, Field counter) {
         pipeline.asm
-                .loadMapValue(R2, pipeline.maps.of(Table.PRESSURE), 0)
+                .loadMapValue(R2, pipeline.maps.of(table), 0)
                 .mov(R1, 1)
                 .atomicAdd64(R2, counter.offset(), R1);
     }

@@ -117,7 +117,7 @@ final class SourcePorts {
         asm.add(R8, 1).jumpIf(R8, LESS, PORT_ATTEMPTS, attempt);
         Label ofService = new Label("no port for this backend");
         pipeline.jumpIfDifferent(pipeline.peer, pipeline.destination(), ofService);
-        Overflow.count(pipeline, Counters.Pressure.COLLIDED);
+        Overflow.countLoss(pipeline, Counters.Losses.COLLIDED);
         asm.jump(pipeline.drop).label(ofService);
         ServiceTranslator.leaveToKubeProxy(pipeline);
         asm.label(free);
