@@ -1,8 +1,6 @@
 package weave.bench;
 
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +22,6 @@ import weave.bench.hosts.Variant;
 import weave.bench.hosts.agent.HostAgent;
 import weave.bench.hosts.agent.LocalAgent;
 import weave.bench.hosts.agent.TuningFlags;
-import weave.bench.hosts.output.HostsText;
-import weave.bench.hosts.output.HtmlReport;
 import weave.bench.hosts.session.ConnectionLostException;
 import weave.bench.hosts.session.RemoteCalls;
 import weave.bench.hosts.session.Session;
@@ -50,6 +46,7 @@ import weave.bench.traffic.Ports;
             "  weave-bench hosts 192.0.2.2 --html report.html --json before.json",
             "  weave-bench hosts host2 --variant esp=--encrypted \\",
             "      --variant 'sleeve=--encrypted --datapath=sleeve'",
+            "  weave-bench hosts host2 --streams 32 --udp-flows 8 --cpus 8-15",
             "  weave-bench hosts host2 --tune=throughput",
         })
 final class HostsCommand implements Runnable {
@@ -79,8 +76,10 @@ final class HostsCommand implements Runnable {
 
     @Option(
             names = "--tune",
-            paramLabel = "throughput|latency",
-            description = "Search for better flags, and print the lines for weaved.conf.")
+            paramLabel = "throughput|latency|cpu",
+            description =
+                    "Search for better flags, and print the lines for weaved.conf. cpu is CPU time"
+                            + " per byte, for a link that is already full.")
     private String goalText;
 
     @Option(
@@ -102,8 +101,6 @@ final class HostsCommand implements Runnable {
 
     @Mixin private Runner runner;
 
-    private HostsResult result;
-
     @Override
     public void run() {
         LocalAgent.Settings settings = options.settings();
@@ -113,19 +110,14 @@ final class HostsCommand implements Runnable {
             Runner.checkWritable("--html", html.toString());
         }
         Runner.requireRoot();
-        runner.runIn((_, text) -> {
-            HostsResult measured = measure(settings, request);
-            HostsText.print(measured, text);
-            result = measured;
-            return measured;
-        });
-        writeHtml();
+        HostsResult result = measure(settings, request, new HostsOutput(runner, html));
         if (result.figures().stream().allMatch(one -> one.carrier().equals(PathResult.LINK))) {
             throw new BenchException("no overlay was measured; see the notes above");
         }
     }
 
-    private HostsResult measure(LocalAgent.Settings settings, HostsBenchmark.Request request) {
+    private HostsResult measure(
+            LocalAgent.Settings settings, HostsBenchmark.Request request, HostsOutput output) {
         InetSocketAddress server =
                 new InetSocketAddress(address.strip(), settings.ports().control());
         if (server.isUnresolved()) {
@@ -140,8 +132,8 @@ final class HostsCommand implements Runnable {
             HostAgent other = RemoteCalls.client(HostAgent.class, session);
             try {
                 runner.progress("connected; inspecting both hosts");
-                HostPair pair = HostPair.of(client, other, settings.ports());
-                return new HostsBenchmark(pair, request, runner::progress).run();
+                HostPair pair = HostPair.of(client, other, settings.ports(), runner::progress);
+                return output.runAndWrite(new HostsBenchmark(pair, request, runner::progress));
             } finally {
                 finish(other);
             }
@@ -153,16 +145,6 @@ final class HostsCommand implements Runnable {
             server.finish();
         } catch (ConnectionLostException _) {
             // The server then cleans up by itself, and a result stays valid.
-        }
-    }
-
-    private void writeHtml() {
-        try {
-            if (html != null) {
-                Files.writeString(html, HtmlReport.render(result));
-            }
-        } catch (IOException e) {
-            throw new BenchException("--html: cannot write " + e.getMessage());
         }
     }
 
@@ -196,7 +178,8 @@ final class HostsCommand implements Runnable {
         return Stream.of(Goal.values())
                 .filter(goal -> goal.toString().equals(goalText))
                 .findFirst()
-                .orElseThrow(() -> refusal("--tune: want throughput or latency, got " + goalText));
+                .orElseThrow(
+                        () -> refusal("--tune: want throughput, latency or cpu, got " + goalText));
     }
 
     private List<Variant> variants(boolean allowsDisruption) {

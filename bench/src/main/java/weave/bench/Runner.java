@@ -61,16 +61,29 @@ final class Runner {
 
     /** The same for a measurement that prints the environment itself. */
     void runIn(BiFunction<Environment, PrintWriter, Object> measurement) {
+        Environment environment = begin();
+        end(environment, measurement.apply(environment, text()));
+    }
+
+    /** Prepares a measurement that calls {@link #end} itself. */
+    Environment begin() {
         check();
         Environment environment = Environment.current();
         if (environment.isBusy()) {
             progress("the machine is busy with other work: trust ratios, not figures");
         }
+        return environment;
+    }
+
+    PrintWriter text() {
         CommandLine line = command.commandLine();
-        PrintWriter text = STDOUT.equals(json) ? line.getErr() : line.getOut();
-        Object results = measurement.apply(environment, text);
-        text.flush();
+        return STDOUT.equals(json) ? line.getErr() : line.getOut();
+    }
+
+    void end(Environment environment, Object results) {
+        text().flush();
         write(environment, results);
+        command.commandLine().getOut().flush();
     }
 
     /**

@@ -3,8 +3,10 @@ package weave.bench;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import weave.bench.hosts.agent.LocalAgent;
+import weave.bench.traffic.Affinity;
 import weave.bench.traffic.Ports;
 
 /** The options that both ends of a two-host benchmark have. */
@@ -33,6 +35,14 @@ final class SessionOptions {
                         + " uses it. Both ends need it.")
     private boolean allowsDisruption;
 
+    @Option(
+            names = "--cpus",
+            paramLabel = "<list>",
+            description =
+                    "Pin this host's sending and receiving threads to these CPUs in turn, such as"
+                            + " 2,4-7. [any]")
+    private String cpus;
+
     @Mixin private WeavedProgram weaved;
 
     LocalAgent.Settings settings() {
@@ -42,6 +52,14 @@ final class SessionOptions {
                 command,
                 ports.last() < WEAVED_FIRST || port > WEAVED_LAST,
                 "--port: the range " + ports + " includes weaved's own ports");
-        return new LocalAgent.Settings(weaved.path(), ports, allowsDisruption);
+        return new LocalAgent.Settings(weaved.path(), ports, affinity(), allowsDisruption);
+    }
+
+    private Affinity affinity() {
+        try {
+            return cpus == null ? Affinity.ANY : Affinity.parse(cpus);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(command.commandLine(), "--cpus: " + e.getMessage());
+        }
     }
 }

@@ -10,7 +10,8 @@ import java.util.List;
  * @param warmupSeconds how long each of our carriers carries TCP before the first round, while its
  *     JIT compiler is at work
  * @param seconds how long one measurement takes
- * @param measures some of {@link #MEASURES}
+ * @param measures some of {@link #MEASURES}. Between two hosts also {@code tcp-max}, and {@code
+ *     tcp-} or {@code udp-} with a number of flows
  * @param udpLengths the lengths of UDP payloads in bytes
  * @param underlayMtu the MTU of the link between the hosts in bytes
  * @param loadGigabits the load during the latency measurement in Gbit/s; 0 for half of what our

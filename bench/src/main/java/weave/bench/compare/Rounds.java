@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import weave.bench.lab.BenchException;
 import weave.bench.traffic.ConnectionProbe;
@@ -16,6 +18,7 @@ import weave.bench.traffic.IdleProbe;
 import weave.bench.traffic.LatencyProbe;
 import weave.bench.traffic.LoadedLatencyProbe;
 import weave.bench.traffic.Probe;
+import weave.bench.traffic.SaturatingTcpProbe;
 import weave.bench.traffic.TcpProbe;
 import weave.bench.traffic.UdpProbe;
 
@@ -29,8 +32,8 @@ public final class Rounds {
     /** The load during the latency measurement, as a part of what our slowest carrier can carry. */
     private static final double LOAD = 0.5;
 
-    private static final int STREAMS = 8;
-    private static final double OVERHEAD_SECONDS = 0.2;
+    private static final Pattern STREAMS = Pattern.compile("tcp-([0-9]+)(-reverse)?");
+    private static final Pattern FLOWS = Pattern.compile("udp(?:-([0-9]+))?");
     private static final long SEED = 1;
 
     private final Plan plan;
@@ -65,14 +68,26 @@ public final class Rounds {
     }
 
     private void addProbes(String measure) {
+        Matcher streams = STREAMS.matcher(measure);
+        Matcher flows = FLOWS.matcher(measure);
+        if (streams.matches()) {
+            TcpProbe probe = new TcpProbe(Integer.parseInt(streams.group(1)), plan.seconds());
+            probes.add(streams.group(2) == null ? probe : probe.reverse());
+        } else if (flows.matches()) {
+            int count = flows.group(1) == null ? 1 : Integer.parseInt(flows.group(1));
+            for (int length : plan.udpLengths()) {
+                probes.add(new UdpProbe(length, count, plan.seconds()));
+            }
+        } else {
+            addProbe(measure);
+        }
+    }
+
+    private void addProbe(String measure) {
         switch (measure) {
             case "tcp" -> probes.add(tcp);
-            case "tcp-8" -> probes.add(new TcpProbe(STREAMS, plan.seconds()));
             case "tcp-reverse" -> probes.add(tcp.reverse());
-            case "tcp-8-reverse" -> probes.add(new TcpProbe(STREAMS, plan.seconds()).reverse());
-            case "udp" ->
-                    plan.udpLengths()
-                            .forEach(length -> probes.add(new UdpProbe(length, plan.seconds())));
+            case SaturatingTcpProbe.NAME -> probes.add(new SaturatingTcpProbe(plan.seconds()));
             case "latency" -> probes.add(new LatencyProbe(plan.seconds()));
             case "loaded" -> probes.add(loaded);
             case "connections" -> probes.add(new ConnectionProbe(plan.seconds()));
@@ -134,7 +149,9 @@ public final class Rounds {
         return contestants.stream()
                 .filter(taker -> includes(taker, probe))
                 .mapToDouble(taker ->
-                        probe.seconds() + OVERHEAD_SECONDS + (mayPoll(taker) ? resuming : 0))
+                        probe.seconds()
+                                + schedule.overheadSeconds()
+                                + (mayPoll(taker) ? resuming : 0))
                 .sum();
     }
 

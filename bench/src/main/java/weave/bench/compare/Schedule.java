@@ -22,6 +22,11 @@ public interface Schedule {
         return true;
     }
 
+    /** The time that a measurement takes to begin and to end. */
+    default double overheadSeconds() {
+        return 0.2;
+    }
+
     /** Returns probes beyond those of the plan. */
     default List<Probe> furtherProbes() {
         return List.of();

@@ -40,7 +40,7 @@ final class Candidates {
             PairFacts hosts, Goal goal, TuningFlags current, boolean hasFallenBack) {
         Candidates candidates = new Candidates(hosts, goal, current);
         candidates.datapaths();
-        if (goal == Goal.THROUGHPUT) {
+        if (goal != Goal.LATENCY) {
             candidates.packetSizes();
         }
         if (current.isUserSpace() || hasFallenBack) {
@@ -107,6 +107,11 @@ final class Candidates {
                 "buffers",
                 "--socket-buffers=" + (buffers < BUFFERS ? BUFFERS : 4 * BUFFERS));
         add(true, "batch", "--batch=256");
+        add(goal == Goal.CPU && hasManyCpus, "shared", "--threads=shared");
+        add(
+                goal == Goal.CPU && !current.value("--idle", "block").equals("block"),
+                "block",
+                "--idle=block");
         add(hasManyCpus, "dedicated", "--threads=dedicated");
         add(hasManyCpus, "huge-pages", "--huge-pages");
         int queues = Math.clamp(hosts.cpus() / 2, 1, Tuning.QUEUES_MAX);

@@ -20,6 +20,7 @@ final class Diagnosis {
     private final List<Figure> figures;
     private final Map<Kind, Bottleneck> found = new EnumMap<>(Kind.class);
     private String suspicion;
+    private String interference;
 
     private Diagnosis(
             PairFacts hosts, List<Figure> figures, PathResult path, boolean isLinkLimited) {
@@ -50,19 +51,36 @@ final class Diagnosis {
         if (!found.isEmpty() || path.evidence().isEmpty()) {
             return;
         }
-        if (suspicion != null) {
+        if (interference != null) {
+            add(
+                    Kind.UNKNOWN,
+                    interference,
+                    "repeat the run without that load, or give both ends --cpus that it leaves"
+                            + " idle");
+        } else if (suspicion != null) {
             add(Kind.CPU, "probably: " + suspicion, "confirm it with more --seconds");
         } else {
             add(
                     Kind.UNKNOWN,
                     "no CPU or queue was saturated, and nothing was dropped",
-                    "measure tcp and tcp-8 with more --seconds, or look at the network");
+                    "measure tcp and tcp-max with more --seconds, or look at the network");
         }
     }
 
     /** Records a high CPU load, which is reported if there is no better explanation. */
     void suspect(String cpuLoad) {
         suspicion = suspicion == null ? cpuLoad : suspicion;
+    }
+
+    /** Records other load that hides the limit, which is reported if no other probe finds it. */
+    void obscure(String otherLoad) {
+        interference = interference == null ? otherLoad : interference;
+    }
+
+    StreamScaling scaling(boolean isReverse) {
+        return new StreamScaling(
+                figures.stream().filter(one -> one.carrier().equals(path.name())).toList(),
+                isReverse);
     }
 
     void add(Kind kind, String evidence, String remedy) {

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import weave.bench.compare.Spread;
@@ -53,7 +54,7 @@ public final class FlagSearch {
     private final Bench bench;
     private final BiFunction<TuningFlags, Boolean, List<Variant>> candidates;
     private final Consumer<String> progress;
-    private final List<Trial> trials = new ArrayList<>();
+    private final List<Trial> trials = new CopyOnWriteArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private boolean hasFallenBack;
 
@@ -99,6 +100,12 @@ public final class FlagSearch {
                                 isConfirmed ? lines(change, result.hosts()) : List.of(),
                                 isConfirmed ? caveats(change) : List.of()))
                 .withNotes(notes);
+    }
+
+    /** The trials so far, of which none is confirmed. For any thread. */
+    TuningResult unfinished(TuningFlags baseline) {
+        return new TuningResult(
+                goal, baseline.list(), List.copyOf(trials), null, List.of(), List.of());
     }
 
     private TuningFlags search(TuningFlags baseline) {

@@ -5,14 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import weave.bench.compare.Figure;
 import weave.bench.compare.Spread;
-import weave.bench.traffic.Metric;
 
 /** The quantity that {@code --tune} improves. */
 public enum Goal {
     THROUGHPUT(List.of("tcp", "tcp-8"), List.of("tcp", "tcp-8")),
-    LATENCY(List.of("latency"), List.of("latency-typical"));
+    LATENCY(List.of("latency"), List.of("latency-typical")),
+
+    /** Bytes per CPU time of both hosts, which a full link does not cap. */
+    CPU(List.of("tcp", "tcp-8"), List.of("tcp", "tcp-8"));
 
     private final String[] measures;
     private final String[] metrics;
@@ -34,7 +35,14 @@ public enum Goal {
         List<Double> gains = new ArrayList<>();
         for (int round = 0; round < result.plan().rounds(); round++) {
             double gain = score(result, path, round) / score(result, baseline, round);
-            if (Double.isFinite(gain)) {
+            if (this == CPU) {
+                // Lost throughput counts against a saving, and gained throughput adds nothing.
+                gain =
+                        Math.min(1, gain)
+                                * cost(result, baseline, round)
+                                / cost(result, path, round);
+            }
+            if (Double.isFinite(gain) && gain > 0) {
                 gains.add(gain);
             }
         }
@@ -46,16 +54,33 @@ public enum Goal {
     private double score(HostsResult result, String path, int round) {
         double product = 1;
         for (String metric : metrics) {
-            Figure figure = result.figure(path, metric).orElse(null);
-            if (figure == null
-                    || round >= figure.values().size()
-                    || figure.values().get(round) == null) {
-                return Double.NaN;
-            }
-            double value = figure.values().get(round);
-            product *= figure.better().equals(Metric.LOWER) ? 1 / value : value;
+            double value = value(result, path, metric, round);
+            product *= this == LATENCY ? 1 / value : value;
         }
         return Math.pow(product, 1.0 / metrics.length);
+    }
+
+    private double cost(HostsResult result, String path, int round) {
+        double product = 1;
+        for (String metric : metrics) {
+            product *=
+                    value(result, path, metric + "-cpu-client", round)
+                            + value(result, path, metric + "-cpu-server", round);
+        }
+        return Math.pow(product, 1.0 / metrics.length);
+    }
+
+    /** NaN if the round has none. */
+    private static double value(HostsResult result, String path, String metric, int round) {
+        return result.figure(path, metric)
+                .filter(figure -> round < figure.values().size())
+                .map(figure -> figure.values().get(round))
+                .orElse(Double.NaN);
+    }
+
+    /** Its name in a sentence. */
+    public String quantity() {
+        return this == CPU ? "CPU per byte" : toString();
     }
 
     @JsonValue

@@ -2,13 +2,16 @@ package weave.bench.hosts;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import weave.bench.hosts.agent.Connection;
 import weave.bench.hosts.agent.HostAgent;
 import weave.bench.hosts.agent.HostDescription;
 import weave.bench.hosts.agent.LocalAgent;
+import weave.bench.lab.BenchException;
 import weave.bench.lab.Commands;
+import weave.bench.traffic.PathMtuProbe;
 import weave.bench.traffic.Ports;
 import weave.bench.traffic.Responder;
 import weave.bench.traffic.TrafficPath;
@@ -17,11 +20,30 @@ import weave.bench.traffic.TrafficPath;
 public record HostPair(LocalAgent client, HostAgent server, Ports ports, PairFacts facts) {
     private static final Pattern MIN_RTT = Pattern.compile("minrtt:([0-9]+(?:\\.[0-9]+)?)");
 
-    public static HostPair of(LocalAgent client, HostAgent server, Ports ports) {
+    /** Probes the path first, because the server's description needs full-size packets. */
+    public static HostPair of(
+            LocalAgent client, HostAgent server, Ports ports, Consumer<String> progress) {
+        int mtu = measureMtu(path(client, server, HostAgent.LINK, () -> {}), progress);
         HostDescription own = client.describe();
         HostDescription other = server.describe();
-        PairFacts facts = new PairFacts(own, other, roundTripMicros(client, ports));
+        PairFacts facts = new PairFacts(own, other, roundTripMicros(client, ports), mtu);
         return new HostPair(client, server, ports, facts);
+    }
+
+    private static int measureMtu(TrafficPath link, Consumer<String> progress) {
+        PathMtuProbe.Result result = PathMtuProbe.measure(link);
+        int measured = result.measured().orElse(0);
+        if (result.isNarrower()) {
+            String finding =
+                    "the path MTU to %s is %d, but this host's MTU is %d"
+                            .formatted(link.near().peerIp(), measured, result.configured());
+            progress.accept(finding + "; testing whether TCP passes");
+            if (PathMtuProbe.stallsTcp(link)) {
+                throw new BenchException(
+                        finding + ", so TCP stalls; " + SettingRules.narrowPathRemedy(measured));
+            }
+        }
+        return measured;
     }
 
     /** The kernel's figure for the control connection, which excludes the JVMs; 0 if unknown. */
@@ -46,10 +68,15 @@ public record HostPair(LocalAgent client, HostAgent server, Ports ports, PairFac
     }
 
     TrafficPath path(int slot, Runnable sampler) {
-        return new TrafficPath(client.endpoint(slot), spec -> respond(slot, spec), sampler);
+        return path(client, server, slot, sampler);
     }
 
-    private Responder respond(int slot, Responder.Spec spec) {
+    private static TrafficPath path(
+            LocalAgent client, HostAgent server, int slot, Runnable sampler) {
+        return new TrafficPath(client.endpoint(slot), spec -> respond(server, slot, spec), sampler);
+    }
+
+    private static Responder respond(HostAgent server, int slot, Responder.Spec spec) {
         server.startResponder(slot, spec);
         return new Responder() {
             @Override

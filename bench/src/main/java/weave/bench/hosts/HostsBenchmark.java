@@ -4,8 +4,10 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import weave.bench.compare.Plan;
 import weave.bench.hosts.agent.Connection;
 import weave.bench.hosts.agent.HostDescription;
@@ -34,7 +36,9 @@ public final class HostsBenchmark {
     private final PairFacts hosts;
     private final Request request;
     private final Consumer<String> progress;
-    private final List<String> notes = new ArrayList<>();
+    private final List<String> notes = new CopyOnWriteArrayList<>();
+    private volatile HostsResult interim;
+    private volatile UnaryOperator<HostsResult> withTrials = UnaryOperator.identity();
 
     public HostsBenchmark(HostPair pair, Request request, Consumer<String> progress) {
         this.pair = pair;
@@ -45,11 +49,25 @@ public final class HostsBenchmark {
 
     public HostsResult run() {
         request.variants.forEach(variant -> requireAllowed(variant.flags()));
-        if (hosts.server().environment().isBusy()) {
-            note("the server was busy with other work: trust ratios, not figures");
+        if (hosts.measuredMtu() == 0) {
+            note(
+                    "the path MTU is assumed, because no UDP probe returned; allow UDP "
+                            + pair.ports());
         }
         HostsResult result = request.goal == null ? measure() : tune();
         return result.withNotes(notes);
+    }
+
+    /** The finished rounds of a run that ends early; empty if there are none. For any thread. */
+    public Optional<HostsResult> finishedRounds(String reason) {
+        return Optional.ofNullable(interim)
+                .filter(result -> !result.figures().isEmpty())
+                .map(withTrials)
+                .map(result -> result.withNotes(notes).endedBy(reason));
+    }
+
+    private PairRun newRun(Plan plan) {
+        return new PairRun(pair, plan, progress, result -> interim = result);
     }
 
     private void requireAllowed(TuningFlags flags) {
@@ -62,8 +80,7 @@ public final class HostsBenchmark {
 
     private HostsResult measure() {
         Optional<Connection> connection = pair.installedConnection();
-        PairRun run =
-                new PairRun(pair, request.fullPlan.apply(List.of(), hosts.pathMtu()), progress);
+        PairRun run = newRun(request.fullPlan.apply(List.of(), hosts.pathMtu()));
         run.withLink().with(request.variants);
         if (request.installed || (request.variants.isEmpty() && connection.isPresent())) {
             noteOtherAddress(connection.orElseThrow(() -> new BenchException(absence())));
@@ -124,16 +141,18 @@ public final class HostsBenchmark {
                     @Override
                     public HostsResult screen(List<Variant> variants) {
                         Plan plan = request.narrowPlan.apply(measures, hosts.pathMtu());
-                        return new PairRun(pair, plan, progress).with(variants).run();
+                        return newRun(plan).with(variants).run();
                     }
 
                     @Override
                     public HostsResult confirm(List<Variant> variants) {
                         Plan plan = request.fullPlan.apply(measures, hosts.pathMtu());
-                        return new PairRun(pair, plan, progress).withLink().with(variants).run();
+                        return newRun(plan).withLink().with(variants).run();
                     }
                 };
-        return new FlagSearch(request.goal, bench, this::candidates, progress).run(baseline);
+        FlagSearch search = new FlagSearch(request.goal, bench, this::candidates, progress);
+        withTrials = result -> result.with(search.unfinished(baseline));
+        return search.run(baseline);
     }
 
     private List<Variant> candidates(TuningFlags current, boolean hasFallenBack) {

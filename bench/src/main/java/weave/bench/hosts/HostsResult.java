@@ -11,10 +11,13 @@ import weave.bench.compare.Ratio;
 /**
  * The results of {@code weave-bench hosts}.
  *
+ * @param incomplete why the run ended early, with only its finished rounds; null if it did not
  * @param ratios each path's values, divided by the bare link's
  * @param tuning null without {@code --tune}
  */
 public record HostsResult(
+        Verdict verdict,
+        String incomplete,
         Plan plan,
         PairFacts hosts,
         List<Bottleneck> bottlenecks,
@@ -24,10 +27,13 @@ public record HostsResult(
         List<PathResult> paths,
         List<String> notes) {
     static HostsResult of(PairFacts hosts, Outcome outcome, List<PathResult> paths) {
+        List<Bottleneck> bottlenecks = Diagnosis.of(hosts, outcome.figures(), paths);
         return new HostsResult(
+                Verdict.of(outcome.figures(), paths, bottlenecks),
+                null,
                 outcome.plan(),
                 hosts,
-                Diagnosis.of(hosts, outcome.figures(), paths),
+                bottlenecks,
                 null,
                 outcome.ratios(),
                 outcome.figures(),
@@ -36,12 +42,37 @@ public record HostsResult(
     }
 
     HostsResult with(TuningResult result) {
-        return new HostsResult(plan, hosts, bottlenecks, result, ratios, figures, paths, notes);
+        return with(incomplete, result, notes);
+    }
+
+    HostsResult endedBy(String reason) {
+        return with(reason, tuning, notes);
     }
 
     public HostsResult withNotes(List<String> further) {
-        List<String> all = Stream.concat(further.stream(), notes.stream()).distinct().toList();
-        return new HostsResult(plan, hosts, bottlenecks, tuning, ratios, figures, paths, all);
+        return with(
+                incomplete,
+                tuning,
+                Stream.concat(further.stream(), notes.stream()).distinct().toList());
+    }
+
+    private HostsResult with(String reason, TuningResult search, List<String> allNotes) {
+        return new HostsResult(
+                verdict,
+                reason,
+                plan,
+                hosts,
+                bottlenecks,
+                search,
+                ratios,
+                figures,
+                paths,
+                allNotes);
+    }
+
+    /** The most rounds that any path has finished. */
+    public int finishedRounds() {
+        return figures.stream().mapToInt(figure -> figure.values().size()).max().orElse(0);
     }
 
     public Optional<Figure> figure(String path, String metric) {

@@ -4,6 +4,8 @@ import static weave.bench.hosts.Diagnosis.text;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import weave.bench.hosts.Bottleneck.Kind;
 import weave.bench.hosts.PathResult.Evidence;
 import weave.bench.hosts.agent.HostCounters.Counter;
@@ -14,10 +16,10 @@ import weave.core.tuning.Tuning;
 /** Finds bottlenecks in the throughput and the counters of one probe. */
 final class LoadRules {
     /** From this share on, a CPU, a thread, a queue or a link counts as full. */
-    private static final double FULL = 0.85;
+    static final double FULL = 0.85;
 
     /** Only below this share is a CPU ruled out: a thread that migrates fills none of them. */
-    private static final double SPARE = 0.6;
+    static final double SPARE = 0.6;
 
     private static final double THROTTLES_MIN = 10;
 
@@ -27,15 +29,18 @@ final class LoadRules {
     private static final double RETRANSMIT_RATIO = 0.005;
     private static final long SMALL_BUFFER = 512 << 10;
     private static final long DAEMON_BUFFERS = Tuning.SOCKET_BUFFER_LENGTH_DEFAULT;
-    private static final double FLOW_FACTOR = 2;
 
     private record End(String role, HostDescription host, Usage usage) {}
+
+    private record Throttle(String evidence, String remedy) {}
 
     private final Diagnosis diagnosis;
     private final String probe;
     private final End sender;
     private final End receiver;
     private final double rate;
+    private final StreamScaling scaling;
+    private final int streams;
 
     LoadRules(Diagnosis diagnosis, String probe, Evidence evidence) {
         this.diagnosis = diagnosis;
@@ -45,6 +50,8 @@ final class LoadRules {
         sender = probe.endsWith(TcpProbe.REVERSE) ? server : client;
         receiver = sender == client ? server : client;
         rate = diagnosis.median(diagnosis.path.name(), probe).orElse(0.0);
+        scaling = diagnosis.scaling(sender == server);
+        streams = scaling.streams(probe);
     }
 
     void apply() {
@@ -54,9 +61,15 @@ final class LoadRules {
             return;
         }
         Optional<String> saturation = cpuLoad(FULL);
-        boolean hasSpareCpu = cpuLoad(SPARE).isEmpty();
+        Optional<String> competition = competition(receiver).or(() -> competition(sender));
+        boolean hasSpareCpu = cpuLoad(SPARE).isEmpty() && competition.isEmpty();
         tcpBuffers();
         if (isAtLinkSpeed() || isLimitedByNetwork(hasSpareCpu)) {
+            return;
+        }
+        if (saturation.isEmpty() && competition.isPresent()) {
+            // Waiting for a CPU also causes drops and retransmissions.
+            diagnosis.obscure(competition.get());
             return;
         }
         List.of(receiver, sender).forEach(this::drops);
@@ -76,7 +89,17 @@ final class LoadRules {
     }
 
     private boolean isSingleStream() {
-        return !probe.contains("-8");
+        return streams == 1;
+    }
+
+    private Optional<String> competition(End end) {
+        return Optional.of(end.usage.other())
+                .filter(Usage.OtherLoad::competes)
+                .map(other ->
+                        text(
+                                "the limit is hidden: during %s the benchmark competed with %.1f"
+                                        + " CPUs of other load on the %s",
+                                probe, other.cpus(), end.role));
     }
 
     private Optional<String> cpuLoad(double atLeast) {
@@ -100,7 +123,7 @@ final class LoadRules {
         return cpu.share() >= atLeast && !polls
                 ? Optional.of(
                         text(
-                                "the %s's CPU %s was %.0f %% busy",
+                                "the %s's CPU %s was %.0f %% busy with this traffic",
                                 end.role, cpu.name(), 100 * cpu.share()))
                 : Optional.empty();
     }
@@ -135,13 +158,27 @@ final class LoadRules {
     }
 
     private boolean isAtLinkSpeed() {
-        long megabits = Math.min(speed(diagnosis.hosts.client()), speed(diagnosis.hosts.server()));
+        End slower = speed(sender.host) <= speed(receiver.host) ? sender : receiver;
+        long megabits = speed(slower.host);
         // A virtual NIC may carry more than its nominal speed.
         if (megabits > 0 && rate * 1e3 >= megabits * FULL && rate * 1e3 <= megabits) {
+            boolean hasIdleMembers = megabits < totalSpeed(slower.host);
+            if (hasIdleMembers && scaling.risesAbove(streams)) {
+                addFlowLimit(
+                        "a flow uses one NIC of " + megabits + " Mbit/s:",
+                        "",
+                        "use several streams");
+                return true;
+            }
             diagnosis.add(
                     Kind.LINK,
                     text("%s carried %.2f Gbit/s on a link of %d Mbit/s", probe, rate, megabits),
-                    "only a faster link helps");
+                    hasIdleMembers
+                            ? "that is one of the "
+                                    + slower.role
+                                    + "'s NICs; use several streams, and see weave tune for the"
+                                    + " hash policy"
+                            : "only a faster link helps");
             return true;
         }
         return false;
@@ -150,14 +187,21 @@ final class LoadRules {
     /** An overlay's CPU use does not count here, because its daemon spins between packets. */
     private boolean isLimitedByNetwork(boolean hasSpareCpu) {
         double ofLink = diagnosis.median(PathResult.LINK, probe).orElse(Double.MAX_VALUE);
-        boolean isShaped = sender.usage.rate(Counter.QDISC_THROTTLES) > THROTTLES_MIN;
+        Optional<Throttle> throttle = throttle();
         boolean isLimited =
                 diagnosis.isLink()
-                        ? isShaped || hasSpareCpu
+                        ? throttle.isPresent() || hasSpareCpu
                         : diagnosis.isLinkLimited && rate >= ofLink * FULL;
-        if (!isLimited || diagnosis.has(Kind.SOCKET_BUFFERS) || scalesWithStreams()) {
+        if (!isLimited || diagnosis.has(Kind.SOCKET_BUFFERS) || scaling.risesAbove(streams)) {
             return false;
         }
+        if (scaling.fastestAbove(streams)
+                .filter(many -> rate < many.getValue() * FULL)
+                .isPresent()) {
+            // The measurement with more streams shows the limit.
+            return true;
+        }
+        Throttle cause = throttle.orElseGet(this::unseenThrottle);
         diagnosis.add(
                 Kind.LINK,
                 text(
@@ -165,47 +209,68 @@ final class LoadRules {
                         probe,
                         rate,
                         diagnosis.isLink() ? "" : text(" of the link's %.2f", ofLink),
-                        isShaped
-                                ? text(
-                                        "the qdisc %s on the %s throttled it",
-                                        sender.usage.qdisc(), sender.role)
-                                : "the link left the CPUs mostly idle"),
-                isShaped
-                        ? "see tc qdisc show dev " + sender.host.device()
-                        : "the network between the hosts is the limit");
+                        cause.evidence),
+                cause.remedy);
         return true;
+    }
+
+    /** A limit that one of the hosts counts. */
+    private Optional<Throttle> throttle() {
+        if (sender.usage.rate(Counter.QDISC_THROTTLES) > THROTTLES_MIN) {
+            return Optional.of(
+                    new Throttle(
+                            text(
+                                    "the qdisc %s on the %s throttled it",
+                                    sender.usage.qdisc(), sender.role),
+                            "see tc qdisc show dev " + sender.host.device()));
+        }
+        return Stream.of(sender, receiver)
+                .filter(end -> end.usage.rate(Counter.ALLOWANCE_EXCEEDED) > THROTTLES_MIN)
+                .findFirst()
+                .map(end ->
+                        new Throttle(
+                                "the " + end.role + " exceeded its instance's network allowance",
+                                "use a larger instance type; weave tune names the allowance"));
+    }
+
+    private Throttle unseenThrottle() {
+        return new Throttle(
+                "the link left the CPUs mostly idle",
+                scaling.isKnown()
+                        ? "the network between the hosts is the limit"
+                        : "the network limits either each flow or their sum; --measure=tcp,tcp-max"
+                                + " tells which");
     }
 
     /** One flow uses one member of a bond, and several may use all. */
     private long speed(HostDescription host) {
-        var speeds =
-                host.nics().stream()
-                        .mapToLong(nic -> nic.path("megabits").asLong())
-                        .summaryStatistics();
-        return rate * 1e3 > speeds.getMax() ? speeds.getSum() : Math.max(0, speeds.getMax());
+        long fastest = speeds(host).max().orElse(0);
+        return rate * 1e3 > fastest ? totalSpeed(host) : fastest;
     }
 
-    private Optional<Double> manyStreams() {
-        return isSingleStream()
-                ? diagnosis.median(diagnosis.path.name(), probe.replace("tcp", "tcp-8"))
-                : Optional.empty();
+    private static long totalSpeed(HostDescription host) {
+        return speeds(host).sum();
     }
 
-    private boolean scalesWithStreams() {
-        return manyStreams().filter(many -> many >= rate * FLOW_FACTOR).isPresent();
+    private static LongStream speeds(HostDescription host) {
+        return host.nics().stream().mapToLong(nic -> Math.max(0, nic.path("megabits").asLong()));
     }
 
     private void flowLimit() {
-        if (manyStreams().isEmpty() || diagnosis.has(Kind.SOCKET_BUFFERS)) {
+        if (!scaling.isKnown() || diagnosis.has(Kind.SOCKET_BUFFERS)) {
             return;
         }
         double ofLink = diagnosis.median(PathResult.LINK, probe).orElse(0.0);
-        boolean isOfUdp = ofLink >= rate * FLOW_FACTOR;
+        boolean isOfUdp = ofLink >= rate * StreamScaling.FLOW_FACTOR;
         boolean hasOneLane = diagnosis.usesUserSpace() && diagnosis.path.connection().lanes() == 1;
-        if (!scalesWithStreams() && !(isOfUdp && hasOneLane)) {
+        if (!scaling.risesAbove(streams) && !(isOfUdp && hasOneLane)) {
             return;
         }
-        String remedy = "use several streams";
+        String remedy =
+                "use more streams"
+                        + (scaling.needsMoreStreams()
+                                ? " (--measure=tcp-max finds how many help)"
+                                : "");
         if (isOfUdp && hasOneLane) {
             remedy = "set --lanes=16, allow UDP from any source port, and " + remedy;
         }
@@ -214,16 +279,23 @@ final class LoadRules {
                 && !diagnosis.path.connection().encrypted()) {
             remedy += "; or set --direct-routing, which needs no UDP";
         }
+        addFlowLimit(
+                "a limit per " + (isOfUdp ? "UDP flow" : "flow") + ": with CPU to spare,",
+                isOfUdp ? text("; on the link it has %.2f", ofLink) : "",
+                remedy);
+    }
+
+    private void addFlowLimit(String cause, String comparison, String remedy) {
+        String more =
+                scaling.fastestAbove(streams)
+                        .map(many -> text(", and %d streams %.2f", many.getKey(), many.getValue()))
+                        .orElse(
+                                text(
+                                        ", which still rose with the last of its %d streams",
+                                        streams));
         diagnosis.add(
                 Kind.FLOW_LIMIT,
-                text(
-                        "a limit per %s: with CPU to spare, %s carried %.2f Gbit/s, and 8 streams"
-                                + " %.2f%s",
-                        isOfUdp ? "UDP flow" : "flow",
-                        probe,
-                        rate,
-                        manyStreams().get(),
-                        isOfUdp ? text("; one stream on the link has %.2f", ofLink) : ""),
+                text("%s %s carried %.2f Gbit/s%s%s", cause, probe, rate, more, comparison),
                 remedy);
     }
 

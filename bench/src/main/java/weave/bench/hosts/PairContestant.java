@@ -9,6 +9,8 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Histogram;
 import weave.bench.compare.Contestant;
+import weave.bench.compare.Spread;
+import weave.bench.hosts.Baselines.Baseline;
 import weave.bench.hosts.PathResult.Evidence;
 import weave.bench.hosts.PathResult.Percentile;
 import weave.bench.hosts.agent.Connection;
@@ -41,16 +43,18 @@ final class PairContestant extends Contestant {
     };
 
     private final HostPair pair;
+    private final Baselines baselines;
     private final int slot;
     private final TuningFlags flags;
     private final Map<String, List<Evidence>> evidence = new LinkedHashMap<>();
-    private final Map<String, Histogram> latencies = new LinkedHashMap<>();
+    private final Map<String, List<List<Percentile>>> latencies = new LinkedHashMap<>();
     private List<DaemonState> daemons = List.of();
     private Connection connection;
 
-    PairContestant(HostPair pair, String name, int slot, TuningFlags flags) {
+    PairContestant(HostPair pair, Baselines baselines, String name, int slot, TuningFlags flags) {
         super(name, slot != HostAgent.LINK);
         this.pair = pair;
+        this.baselines = baselines;
         this.slot = slot;
         this.flags = flags;
     }
@@ -165,35 +169,50 @@ final class PairContestant extends Contestant {
 
     @Override
     protected Figures measure(Probe probe, boolean counts) {
-        List<HostCounters> ofClient = new ArrayList<>();
-        List<HostCounters> ofServer = new ArrayList<>();
-        Runnable sampler =
-                () -> {
-                    ofServer.add(pair.server().counters(slot));
-                    ofClient.add(pair.client().counters(slot));
-                };
         Figures figures = new Figures();
-        ((PathProbe) probe).measure(pair.path(slot, sampler), figures);
-        if (counts && !ofClient.isEmpty()) {
-            Evidence now =
-                    new Evidence(
-                            Usage.between(ofClient.getFirst(), ofClient.getLast()),
-                            Usage.between(ofServer.getFirst(), ofServer.getLast()));
-            evidence.computeIfAbsent(probe.name(), _ -> new ArrayList<>()).add(now);
-            if (probe instanceof TcpProbe) {
-                addCosts(probe.name(), now, figures);
-            }
+        if (counts && probe.name().matches("(tcp|udp).*")) {
+            measureWithEvidence((PathProbe) probe, figures);
+        } else {
+            ((PathProbe) probe).measure(pair.path(slot, () -> {}), figures);
         }
         if (counts) {
-            figures.latencies().forEach(this::addLatencies);
+            figures.latencies()
+                    .forEach((name, trips) ->
+                            latencies
+                                    .computeIfAbsent(name, _ -> new ArrayList<>())
+                                    .add(curve(trips)));
         }
         return figures;
     }
 
-    private void addLatencies(String probe, Histogram trips) {
-        Histogram all = latencies.putIfAbsent(probe, trips);
-        if (all != null) {
-            all.add(trips);
+    private void measureWithEvidence(PathProbe probe, Figures into) {
+        List<HostCounters> ofClient = new ArrayList<>();
+        List<HostCounters> ofServer = new ArrayList<>();
+        Runnable sampler =
+                () -> {
+                    boolean isEnd = !ofClient.isEmpty();
+                    ofServer.add(pair.server().counters(slot, isEnd));
+                    ofClient.add(pair.client().counters(slot, isEnd));
+                };
+        Baseline before = baselines.before();
+        probe.measure(pair.path(slot, sampler), into);
+        Baseline after = baselines.after();
+        boolean isLink = slot == HostAgent.LINK;
+        Evidence now =
+                new Evidence(
+                        Attribution.of(
+                                before.client(),
+                                Activity.of(ofClient, ofServer),
+                                after.client(),
+                                isLink),
+                        Attribution.of(
+                                before.server(),
+                                Activity.of(ofServer, ofClient),
+                                after.server(),
+                                isLink));
+        evidence.computeIfAbsent(probe.name(), _ -> new ArrayList<>()).add(now);
+        if (probe.name().startsWith("tcp")) {
+            addCosts(probe.name(), now, into);
         }
     }
 
@@ -220,15 +239,32 @@ final class PairContestant extends Contestant {
                                 Usage.median(rounds.stream().map(Evidence::client).toList()),
                                 Usage.median(rounds.stream().map(Evidence::server).toList()))));
         Map<String, List<Percentile>> curves = new LinkedHashMap<>();
-        latencies.forEach((probe, trips) -> curves.put(probe, curve(trips)));
+        latencies.forEach((probe, rounds) -> curves.put(probe, medianCurve(rounds)));
         return new PathResult(name(), flags.list(), daemons, connection, medians, curves);
+    }
+
+    /** Like the figures, each point is the median of the rounds, of which most must have it. */
+    static List<Percentile> medianCurve(List<List<Percentile>> rounds) {
+        List<Percentile> points = new ArrayList<>();
+        for (int i = 0; i < PERCENTILES.length; i++) {
+            int point = i;
+            double[] micros =
+                    rounds.stream()
+                            .filter(curve -> curve.size() > point)
+                            .mapToDouble(curve -> curve.get(point).micros())
+                            .toArray();
+            if (2 * micros.length > rounds.size()) {
+                points.add(new Percentile(PERCENTILES[i], Spread.of(micros).median()));
+            }
+        }
+        return points;
     }
 
     private static List<Percentile> curve(Histogram trips) {
         List<Percentile> points = new ArrayList<>();
         for (double percentile : PERCENTILES) {
-            // A percentile needs at least one sample above it.
-            if (trips.getTotalCount() * (100 - percentile) >= 100) {
+            // A percentile above the median needs at least one sample above it.
+            if (percentile <= 50 || trips.getTotalCount() * (100 - percentile) >= 100) {
                 points.add(
                         new Percentile(percentile, trips.getValueAtPercentile(percentile) / 2e3));
             }

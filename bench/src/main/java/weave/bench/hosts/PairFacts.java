@@ -11,14 +11,21 @@ import weave.core.sleeve.SleeveLayout;
  * The two hosts and the path between them.
  *
  * @param roundTripMicros the shortest on the control connection; 0 if unknown
+ * @param measuredMtu the longest packet that passed in both directions; 0 if none did
  */
-public record PairFacts(HostDescription client, HostDescription server, double roundTripMicros) {
+public record PairFacts(
+        HostDescription client, HostDescription server, double roundTripMicros, int measuredMtu) {
     public List<HostDescription> both() {
         return List.of(client, server);
     }
 
     public int pathMtu() {
-        return Math.min(client.pathMtu(), server.pathMtu());
+        return measuredMtu > 0 ? Math.min(measuredMtu, routeMtu()) : routeMtu();
+    }
+
+    /** The MTU that both hosts' settings allow. */
+    int routeMtu() {
+        return Math.min(client.routeMtu(), server.routeMtu());
     }
 
     boolean usesIpv6() {

@@ -34,19 +34,37 @@ public final class PairRun {
                 public boolean mayPollWhenIdle(String carrier) {
                     return false;
                 }
+
+                /** A baseline follows most measurements. */
+                @Override
+                public double overheadSeconds() {
+                    return 0.55;
+                }
             };
 
     private final HostPair pair;
     private final Plan plan;
     private final Consumer<String> progress;
+    private final Consumer<HostsResult> interim;
+    private final Baselines baselines;
     private final Rounds rounds;
     private final List<PairContestant> contestants = new ArrayList<>();
     private int temporary;
+    private long beginNanos;
 
-    public PairRun(HostPair pair, Plan plan, Consumer<String> progress) {
+    /** The rounds finished so far, summed over the paths. */
+    private int finished;
+
+    /**
+     * @param interim receives the results so far after each round
+     */
+    public PairRun(
+            HostPair pair, Plan plan, Consumer<String> progress, Consumer<HostsResult> interim) {
         this.pair = pair;
         this.plan = plan;
         this.progress = progress;
+        this.interim = interim;
+        baselines = new Baselines(pair);
         rounds = new Rounds(plan, SCHEDULE, progress);
     }
 
@@ -64,7 +82,7 @@ public final class PairRun {
     }
 
     private PairRun with(String name, int slot, TuningFlags flags) {
-        contestants.add(new PairContestant(pair, name, slot, flags));
+        contestants.add(new PairContestant(pair, baselines, name, slot, flags));
         return this;
     }
 
@@ -78,6 +96,7 @@ public final class PairRun {
                 .forEach(one -> groups.add(List.of(one)));
         rounds.announce(contestants);
         rounds.warmUp(shared);
+        beginNanos = System.nanoTime();
         int blocks = groups.size() == 1 ? 1 : Math.min(BLOCKS, plan.rounds());
         Random random = new Random(SEED);
         for (int block = 0; block < blocks; block++) {
@@ -96,6 +115,10 @@ public final class PairRun {
             Collections.shuffle(groups, random);
         }
         down(shared);
+        return result();
+    }
+
+    private HostsResult result() {
         Outcome outcome = rounds.outcome(contestants, Map.of());
         return HostsResult.of(
                 pair.facts(), outcome, contestants.stream().map(PairContestant::result).toList());
@@ -144,6 +167,18 @@ public final class PairRun {
         for (int round = first; round < end && !group.isEmpty(); round++) {
             rounds.run(group, round);
             group.forEach(this::checkConnection);
+            interim.accept(result());
+            finished += group.size();
+            reportRemainingTime();
+        }
+    }
+
+    private void reportRemainingTime() {
+        int remaining = contestants.size() * plan.rounds() - finished;
+        double seconds = (System.nanoTime() - beginNanos) / 1e9 * remaining / finished;
+        if (remaining > 0) {
+            progress.accept(
+                    "the remaining rounds take about " + (long) Math.ceil(seconds / 60) + " min");
         }
     }
 

@@ -12,7 +12,7 @@ import weave.bench.hosts.agent.DaemonState;
  * @param daemons of the client and the server; empty for the bare link
  * @param connection the client's last one, or an end's that had fallen back; null for the bare link
  * @param evidence by probe
- * @param latency by probe, of all rounds together
+ * @param latency by probe: the answered datagrams as measured, as the median of the rounds
  */
 public record PathResult(
         String name,

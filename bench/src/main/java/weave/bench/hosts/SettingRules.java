@@ -33,12 +33,27 @@ final class SettingRules {
         }
         nicOffloads("client", hosts.client());
         nicOffloads("server", hosts.server());
+        if (diagnosis.isLink() && hosts.pathMtu() < hosts.routeMtu()) {
+            diagnosis.add(
+                    Kind.MTU,
+                    text(
+                            "the path MTU is %d, but the hosts' MTU is %d",
+                            hosts.pathMtu(), hosts.routeMtu()),
+                    narrowPathRemedy(hosts.pathMtu()));
+        }
         if (diagnosis.isLink() && hosts.pathMtu() < PATH_MTU_MIN) {
             diagnosis.add(
                     Kind.MTU,
                     "the path MTU is only " + hosts.pathMtu(),
                     "raise the MTU of the interfaces and routes, if the network allows");
         }
+    }
+
+    static String narrowPathRemedy(int pathMtu) {
+        return "raise the MTU of the switches and routers between the hosts, or run ip link set"
+                + " <interface> mtu "
+                + pathMtu
+                + " on both hosts";
     }
 
     private void fallback(Connection connection, DaemonState daemon) {

@@ -2,16 +2,13 @@ package weave.bench.hosts;
 
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
-import weave.bench.hosts.agent.HostCounters;
 import weave.bench.hosts.agent.HostCounters.Counter;
-import weave.bench.lab.CpuTime;
 
 /**
- * The use of one host's resources during a measurement.
+ * The use of one host's resources that a measurement adds to the other load.
  *
  * @param busyCpus the busy time of all CPUs, in CPUs
  * @param cpu the busiest CPU, and the part of the time that it was busy
@@ -26,51 +23,36 @@ public record Usage(
         Share queue,
         Map<Counter, Double> perSecond,
         String qdisc,
-        long tcpBuffer) {
+        long tcpBuffer,
+        OtherLoad other) {
     /** The most used of some resources. */
     public record Share(String name, double share) {
         static final Share NONE = new Share("", 0);
-    }
 
-    static Usage between(HostCounters before, HostCounters after) {
-        double seconds = (after.nanos() - before.nanos()) / 1e9;
-        Map<Integer, Double> cpus = new HashMap<>();
-        double busyTicks = 0;
-        for (var cpu : after.cpus().entrySet()) {
-            HostCounters.Ticks earlier = before.cpus().getOrDefault(cpu.getKey(), cpu.getValue());
-            double busy = cpu.getValue().busy() - earlier.busy();
-            double idle = cpu.getValue().idle() - earlier.idle();
-            cpus.put(cpu.getKey(), busy / Math.max(1, busy + idle));
-            busyTicks += busy;
+        static Share largest(Map<?, Double> shares) {
+            return shares.entrySet().stream()
+                    .map(entry -> new Share(entry.getKey().toString(), entry.getValue()))
+                    .max(Comparator.comparingDouble(Share::share))
+                    .orElse(NONE);
         }
-        Map<Integer, Double> queues = increase(before.queuePackets(), after.queuePackets(), 1);
-        double packets = queues.values().stream().mapToDouble(Double::doubleValue).sum();
-        queues.replaceAll((_, count) -> count / Math.max(1, packets));
-        Share thread = largest(increase(before.threadNanos(), after.threadNanos(), seconds * 1e9));
-        return new Usage(
-                busyTicks / CpuTime.TICKS_PER_SECOND / seconds,
-                largest(cpus),
-                new Share(thread.name.replaceFirst(" [0-9]+$", ""), thread.share),
-                queues.size() > 1 ? largest(queues) : Share.NONE,
-                increase(before.counters(), after.counters(), seconds),
-                after.qdisc(),
-                after.tcpBuffer());
     }
 
-    /** A counter that is new or was reset has no increase. */
-    private static <K> Map<K, Double> increase(
-            Map<K, Long> before, Map<K, Long> after, double per) {
-        Map<K, Double> increase = new HashMap<>();
-        after.forEach((key, value) ->
-                increase.put(key, Math.max(0, value - before.getOrDefault(key, value)) / per));
-        return increase;
-    }
+    /**
+     * The host's other work.
+     *
+     * @param gigabits its traffic on the uplink, in the busier direction
+     * @param competes whether it kept the measurement from CPU time
+     */
+    public record OtherLoad(double cpus, double gigabits, boolean competes) {
+        static final OtherLoad NONE = new OtherLoad(0, 0, false);
 
-    private static Share largest(Map<?, Double> shares) {
-        return shares.entrySet().stream()
-                .map(entry -> new Share(entry.getKey().toString(), entry.getValue()))
-                .max(Comparator.comparingDouble(Share::share))
-                .orElse(Share.NONE);
+        /** The median of each figure. */
+        static OtherLoad median(List<OtherLoad> all) {
+            return new OtherLoad(
+                    middle(all, OtherLoad::cpus).cpus,
+                    middle(all, OtherLoad::gigabits).gigabits,
+                    middle(all, one -> one.competes ? 1 : 0).competes);
+        }
     }
 
     /** The median of each figure over one or more rounds. */
@@ -86,10 +68,11 @@ public record Usage(
                 middle(rounds, usage -> usage.queue.share).queue,
                 rates,
                 rounds.getLast().qdisc,
-                rounds.getLast().tcpBuffer);
+                rounds.getLast().tcpBuffer,
+                OtherLoad.median(rounds.stream().map(Usage::other).toList()));
     }
 
-    private static Usage middle(List<Usage> rounds, ToDoubleFunction<Usage> figure) {
+    private static <T> T middle(List<T> rounds, ToDoubleFunction<T> figure) {
         return rounds.stream()
                 .sorted(Comparator.comparingDouble(figure))
                 .toList()

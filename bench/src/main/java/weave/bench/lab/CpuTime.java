@@ -28,6 +28,16 @@ public final class CpuTime {
         return sum(line, 1, 2, 3, 6, 7);
     }
 
+    /** User and nice of such a line. */
+    public static long userTicks(String line) {
+        return sum(line, 1, 2);
+    }
+
+    /** Irq and softirq of such a line. */
+    public static long interruptTicks(String line) {
+        return sum(line, 6, 7);
+    }
+
     /** Idle and iowait of such a line. */
     public static long idleTicks(String line) {
         return sum(line, 4, 5);
@@ -40,8 +50,18 @@ public final class CpuTime {
 
     /** The CPU time of the thread with this directory in procfs; 0 if it has ended. */
     public static long threadNanos(Path thread) {
+        return schedstat(thread, 0);
+    }
+
+    /** The time that such a thread has waited in a run queue. */
+    public static long waitNanos(Path thread) {
+        return schedstat(thread, 1);
+    }
+
+    private static long schedstat(Path thread, int column) {
         try {
-            return Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0]);
+            return Long.parseLong(
+                    Files.readString(thread.resolve("schedstat")).split(" ", 3)[column]);
         } catch (IOException gone) {
             return 0;
         }

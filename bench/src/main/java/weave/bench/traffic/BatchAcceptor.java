@@ -34,7 +34,7 @@ final class BatchAcceptor implements AutoCloseable {
     }
 
     private Void run() throws IOException {
-        Affinity.pinToLast();
+        Affinity.ANY.pinToLast();
         for (ServerSocketChannel listener : listeners) {
             listener.configureBlocking(false);
         }

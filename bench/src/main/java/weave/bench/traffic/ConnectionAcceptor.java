@@ -18,11 +18,11 @@ final class ConnectionAcceptor implements Responder {
     ConnectionAcceptor(Endpoint endpoint) {
         int firstPort = endpoint.ports().connection(0);
         listeners = TcpStreams.listeners(endpoint, firstPort, Ports.CONNECTIONS, BACKLOG);
-        task = endpoint.namespace().begin("bench-server", this::run);
+        task = endpoint.namespace().begin("bench-server", () -> run(endpoint.affinity()));
     }
 
-    private Void run() throws IOException {
-        Affinity.pinToLast();
+    private Void run(Affinity affinity) throws IOException {
+        affinity.pinToLast();
         try (AcceptedConnections connections = new AcceptedConnections()) {
             for (int i = 0; ; i = (i + 1) % listeners.size()) {
                 connections.accept(listeners.get(i));

@@ -61,7 +61,7 @@ public final class ConnectionProbe implements PathProbe {
     }
 
     private double connect(Endpoint near) {
-        Affinity.pinToFirst();
+        near.affinity().pinToFirst();
         List<InetSocketAddress> addresses = new ArrayList<>();
         for (int i = 0; i < Ports.CONNECTIONS; i++) {
             addresses.add(near.peer(near.ports().connection(i)));

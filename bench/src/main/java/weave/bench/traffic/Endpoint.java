@@ -7,7 +7,12 @@ import java.net.StandardProtocolFamily;
 import weave.bench.lab.Namespace;
 
 /** One end of a benchmark's traffic, on this machine. It sends only to {@code peerIp}. */
-public record Endpoint(Namespace namespace, String ip, String peerIp, Ports ports) {
+public record Endpoint(
+        Namespace namespace, String ip, String peerIp, Ports ports, Affinity affinity) {
+    public Endpoint(Namespace namespace, String ip, String peerIp, Ports ports) {
+        this(namespace, ip, peerIp, ports, Affinity.ANY);
+    }
+
     InetSocketAddress local(int port) {
         return new InetSocketAddress(InetAddress.ofLiteral(ip), port);
     }

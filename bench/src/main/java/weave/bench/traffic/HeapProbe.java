@@ -27,7 +27,7 @@ public final class HeapProbe implements Probe {
     private final UdpProbe traffic;
 
     public HeapProbe(int seconds) {
-        traffic = new UdpProbe(LENGTH, seconds);
+        traffic = new UdpProbe(LENGTH, 1, seconds);
     }
 
     @Override

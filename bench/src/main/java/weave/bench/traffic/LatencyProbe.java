@@ -1,5 +1,7 @@
 package weave.bench.traffic;
 
+import weave.bench.carrier.Ends;
+
 /** Measures the one-way latency, which is half a round trip, while there is no other traffic. */
 public final class LatencyProbe implements PathProbe {
     private final int seconds;
@@ -23,5 +25,10 @@ public final class LatencyProbe implements PathProbe {
     public void measure(TrafficPath path, Figures into) {
         PingPong.Trips trips = new PingPong(seconds).run(path);
         percentiles.put(trips, into);
+    }
+
+    @Override
+    public void measure(Ends ends, Daemons daemons, Figures into) {
+        percentiles.putWithLossAsDelay(new PingPong(seconds).run(TrafficPath.of(ends)), into);
     }
 }

@@ -1,6 +1,7 @@
 package weave.bench.traffic;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 import weave.bench.carrier.Ends;
 import weave.bench.lab.Commands;
 import weave.bench.lab.Patience;
@@ -42,19 +43,26 @@ public final class LoadedLatencyProbe implements PathProbe {
 
     @Override
     public void measure(TrafficPath path, Figures into) {
+        measure(path, trips -> percentiles.put(trips, into), into);
+    }
+
+    private void measure(TrafficPath path, Consumer<PingPong.Trips> report, Figures into) {
         TcpStream.Result load =
                 SocketStream.beside(
                         path,
                         gigabitsPerSecond,
                         Duration.ofSeconds(LEAD_SECONDS),
-                        () -> percentiles.put(new PingPong(seconds).run(path), into));
+                        () -> report.accept(new PingPong(seconds).run(path)));
         into.put(LOAD, load.gigabitsPerSecond());
     }
 
     @Override
     public void measure(Ends ends, Daemons daemons, Figures into) {
         if (!Commands.exists(Iperf.PROGRAM)) {
-            measure(TrafficPath.of(ends), into);
+            measure(
+                    TrafficPath.of(ends),
+                    trips -> percentiles.putWithLossAsDelay(trips, into),
+                    into);
             return;
         }
         int streamSeconds = seconds + 2 * LEAD_SECONDS;
@@ -62,7 +70,7 @@ public final class LoadedLatencyProbe implements PathProbe {
                 new Iperf().background(ends, streamSeconds, gigabitsPerSecond)) {
             Patience.pause(Duration.ofSeconds(LEAD_SECONDS));
             PingPong.Trips trips = new PingPong(seconds).run(TrafficPath.of(ends));
-            percentiles.put(trips, into);
+            percentiles.putWithLossAsDelay(trips, into);
             into.put(LOAD, stream.finish().gigabitsPerSecond());
         }
     }

@@ -9,9 +9,7 @@ import weave.bench.lab.BenchException;
 import weave.linux.call.CallState;
 
 /**
- * Sends a datagram of 64 bytes, waits for its echo, and sends the next one. While an echo is late,
- * no others are sent, whose delay would then be missing (coordinated omission). The corrected
- * histogram adds it, as if a datagram had been due every median round trip. The two ends run on
+ * Sends a datagram of 64 bytes, waits for its echo, and sends the next one. The two ends run on
  * different processors, as on two hosts: on the same processor, to wake the other thread would cost
  * only a fraction.
  */
@@ -23,8 +21,11 @@ final class PingPong {
     private static final int SIGNIFICANT_DIGITS = 3;
     private static final double LEAD = 0.2;
 
-    /** Round trips in nanoseconds. A lost datagram counts with the time that we waited for it. */
-    record Trips(Histogram measured, Histogram corrected) {}
+    /**
+     * @param answered the round trips in nanoseconds
+     * @param unanswered the times that we waited for lost datagrams
+     */
+    record Trips(Histogram answered, Histogram unanswered) {}
 
     private final int seconds;
 
@@ -36,21 +37,24 @@ final class PingPong {
         Endpoint near = path.near();
         try (Responder _ = path.far().apply(Responder.Spec.of(Responder.Kind.ECHO));
                 UdpSocket socket = near.udp(near.ports().echo(false), near.ports().echo(true))) {
-            Histogram trips = near.namespace().call(() -> play(socket));
-            if (trips.getTotalCount() == 0) {
+            Trips trips = near.namespace().call(() -> play(socket, near.affinity()));
+            if (trips.answered.getTotalCount() + trips.unanswered.getTotalCount() == 0) {
                 throw new BenchException(
                         "latency: no reply from UDP port %d within %d s"
                                 .formatted(near.ports().echo(true), Backlog.DRAIN.toSeconds()));
             }
-            long due = trips.getValueAtPercentile(50);
-            return new Trips(trips, trips.copyCorrectedForCoordinatedOmission(due));
+            return trips;
         }
     }
 
-    /** Returns an empty histogram if no echo arrived. */
-    private Histogram play(UdpSocket socket) {
-        Affinity.pinToFirst();
-        Histogram trips = new Histogram(TRIP_NANOS_MAX, SIGNIFICANT_DIGITS);
+    private static Histogram histogram() {
+        return new Histogram(TRIP_NANOS_MAX, SIGNIFICANT_DIGITS);
+    }
+
+    /** Returns empty histograms if no echo arrived. */
+    private Trips play(UdpSocket socket, Affinity affinity) {
+        affinity.pinToFirst();
+        Trips trips = new Trips(histogram(), histogram());
         CallState state = new CallState();
         try (Arena arena = Arena.ofConfined()) {
             socket.receiveTimeout(LOST_MILLIS);
@@ -69,8 +73,9 @@ final class PingPong {
             long now = System.nanoTime();
             long end = now + TimeUnit.SECONDS.toNanos(seconds);
             while (now - end < 0) {
-                trip(socket, state, bytes, ++number);
-                trips.recordValue(Math.min(System.nanoTime() - now, TRIP_NANOS_MAX));
+                Histogram into =
+                        trip(socket, state, bytes, ++number) ? trips.answered : trips.unanswered;
+                into.recordValue(Math.min(System.nanoTime() - now, TRIP_NANOS_MAX));
                 now = System.nanoTime();
             }
         }

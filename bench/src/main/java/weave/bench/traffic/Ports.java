@@ -26,8 +26,9 @@ public record Ports(int first) {
         return first + 1;
     }
 
-    int datagrams(boolean isResponder) {
-        return first + (isResponder ? 2 : 3);
+    /** Further flows use the ports that {@link #connection} uses with TCP. */
+    int datagrams(int flow, boolean isResponder) {
+        return flow == 0 ? first + (isResponder ? 2 : 3) : connection(flow);
     }
 
     int echo(boolean isResponder) {

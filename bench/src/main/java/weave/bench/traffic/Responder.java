@@ -12,26 +12,33 @@ public interface Responder extends AutoCloseable {
     }
 
     /**
-     * @param size the number of TCP streams, or the length of UDP payloads
-     * @param mark the first bytes of the datagrams that a UDP sink counts
+     * @param flows the number of TCP streams or UDP flows
+     * @param length of the payloads that a UDP sink counts
+     * @param mark the first bytes of those payloads
      */
-    record Spec(Kind kind, int size, long mark) {
-        private static final int STREAMS_MAX = 128;
-
+    record Spec(Kind kind, int flows, int length, long mark) {
         public Spec {
             boolean isValid =
                     switch (kind) {
-                        case TCP_SINK, TCP_SOURCE -> size >= 1 && size <= STREAMS_MAX;
-                        case UDP_SINK -> size >= UdpProbe.LENGTH_MIN && size <= UdpProbe.LENGTH_MAX;
-                        case ECHO, ACCEPTOR -> size == 0;
+                        case TCP_SINK, TCP_SOURCE -> flows >= 1 && flows <= TcpProbe.STREAMS_MAX;
+                        case UDP_SINK ->
+                                flows >= 1
+                                        && flows <= UdpProbe.FLOWS_MAX
+                                        && length >= UdpProbe.LENGTH_MIN
+                                        && length <= UdpProbe.LENGTH_MAX;
+                        case ECHO, ACCEPTOR -> flows == 1;
                     };
             if (!isValid) {
-                throw new IllegalArgumentException("invalid size " + size + " for " + kind);
+                throw new IllegalArgumentException("invalid flows or length for " + kind);
             }
         }
 
         static Spec of(Kind kind) {
-            return new Spec(kind, 0, 0);
+            return of(kind, 1);
+        }
+
+        static Spec of(Kind kind, int flows) {
+            return new Spec(kind, flows, 0, 0);
         }
     }
 
@@ -53,9 +60,9 @@ public interface Responder extends AutoCloseable {
     /** Starts one on this machine. */
     static Responder start(Endpoint endpoint, Spec spec) {
         return switch (spec.kind) {
-            case TCP_SINK -> TcpStreams.listen(endpoint, spec.size, false);
-            case TCP_SOURCE -> TcpStreams.listen(endpoint, spec.size, true);
-            case UDP_SINK -> new UdpSink(endpoint, spec.size, spec.mark);
+            case TCP_SINK -> TcpStreams.listen(endpoint, spec.flows, false);
+            case TCP_SOURCE -> TcpStreams.listen(endpoint, spec.flows, true);
+            case UDP_SINK -> new UdpSinks(endpoint, spec);
             case ECHO -> new UdpEcho(endpoint);
             case ACCEPTOR -> new ConnectionAcceptor(endpoint);
         };

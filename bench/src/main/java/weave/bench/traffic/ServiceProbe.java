@@ -99,7 +99,7 @@ public final class ServiceProbe implements Probe {
     }
 
     private Figures run(List<List<InetSocketAddress>> targets) {
-        Affinity.pinToFirst();
+        Affinity.ANY.pinToFirst();
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         connectFor((long) (duration.toNanos() * LEAD), targets);
         long firstConnection = connections;

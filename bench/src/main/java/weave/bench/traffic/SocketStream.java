@@ -11,6 +11,9 @@ import weave.bench.traffic.Responder.Spec;
 
 /** The built-in TCP client, for two machines and for one without iperf3. */
 final class SocketStream implements TcpStream {
+    /** Twice the streams must carry this much more to be worth it. */
+    private static final double GAIN_MIN = 1.1;
+
     @Override
     public Result run(Ends ends, int connections, int seconds) {
         return run(TrafficPath.of(ends), connections, false, Duration.ZERO, seconds);
@@ -22,7 +25,7 @@ final class SocketStream implements TcpStream {
      */
     static Result run(
             TrafficPath path, int connections, boolean isReverse, Duration lead, int seconds) {
-        Spec spec = new Spec(isReverse ? Kind.TCP_SOURCE : Kind.TCP_SINK, connections, 0);
+        Spec spec = Spec.of(isReverse ? Kind.TCP_SOURCE : Kind.TCP_SINK, connections);
         try (Responder far = path.far().apply(spec);
                 TcpStreams near =
                         TcpStreams.connect(
@@ -38,9 +41,34 @@ final class SocketStream implements TcpStream {
         }
     }
 
+    /**
+     * Doubles the streams while that raises the throughput, and returns the last number that did.
+     * The streams keep running meanwhile, so that no step meets the queued data of another.
+     */
+    static int saturating(TrafficPath path, int first, Duration lead, int seconds) {
+        try (Responder far = path.far().apply(Spec.of(Kind.TCP_SINK, TcpProbe.STREAMS_MAX));
+                TcpStreams near = TcpStreams.idle(path.near(), TcpProbe.STREAMS_MAX)) {
+            int best = first;
+            double bestRate = 0;
+            for (int streams = first; streams <= TcpProbe.STREAMS_MAX; streams *= 2) {
+                near.activate(streams);
+                Patience.pause(lead);
+                double rate =
+                        count(far, () -> Patience.pause(Duration.ofSeconds(seconds)))
+                                .gigabitsPerSecond();
+                if (rate < bestRate * GAIN_MIN) {
+                    break;
+                }
+                best = streams;
+                bestRate = rate;
+            }
+            return best;
+        }
+    }
+
     /** Runs other work beside one stream with this rate, and returns what the stream carried. */
     static Result beside(TrafficPath path, double gigabitsPerSecond, Duration lead, Runnable work) {
-        try (Responder far = path.far().apply(new Spec(Kind.TCP_SINK, 1, 0));
+        try (Responder far = path.far().apply(Spec.of(Kind.TCP_SINK));
                 TcpStreams _ = TcpStreams.connect(path.near(), 1, true, gigabitsPerSecond)) {
             Patience.pause(lead);
             return count(far, work);

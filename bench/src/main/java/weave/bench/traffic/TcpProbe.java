@@ -15,6 +15,9 @@ public final class TcpProbe implements PathProbe {
     /** Ends the names of probes in which the far end sends. */
     public static final String REVERSE = "-reverse";
 
+    /** The most streams in one measurement. */
+    public static final int STREAMS_MAX = 128;
+
     private static final double GIGABYTE = 1e9;
 
     /** Between two machines, this part of the time is added for slow start. */
@@ -78,9 +81,13 @@ public final class TcpProbe implements PathProbe {
 
     @Override
     public void measure(TrafficPath path, Figures into) {
-        Duration lead = Duration.ofMillis(Math.round(seconds * LEAD * 1000));
-        TcpStream.Result result = SocketStream.run(path, streams, isReverse, lead, seconds);
+        TcpStream.Result result =
+                SocketStream.run(path, streams, isReverse, lead(seconds), seconds);
         into.put(throughput, result.gigabitsPerSecond());
+    }
+
+    static Duration lead(int seconds) {
+        return Duration.ofMillis(Math.round(seconds * LEAD * 1000));
     }
 
     @Override

@@ -2,6 +2,7 @@ package weave.bench.traffic;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -22,15 +23,20 @@ final class TcpStreams implements Responder {
     private static final int CHUNK_MIN = 1024;
     private static final int CONNECT_MILLIS = 5000;
     private static final int BACKLOG = 256;
+    private static final int PORT_MAX = 65_535;
 
+    private final Affinity affinity;
     private final boolean isSending;
     private final double bytesPerNano;
     private final LongAdder received = new LongAdder();
+    private final List<SocketChannel> streams = new ArrayList<>();
     private final List<Closeable> channels = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
+    private int active;
     private boolean isClosed;
 
-    private TcpStreams(boolean isSending, double gigabitsPerSecond) {
+    private TcpStreams(Endpoint endpoint, boolean isSending, double gigabitsPerSecond) {
+        affinity = endpoint.affinity();
         this.isSending = isSending;
         bytesPerNano = gigabitsPerSecond / Byte.SIZE;
     }
@@ -40,35 +46,52 @@ final class TcpStreams implements Responder {
      */
     static TcpStreams connect(
             Endpoint endpoint, int count, boolean isSending, double gigabitsPerSecond) {
-        TcpStreams streams = new TcpStreams(isSending, gigabitsPerSecond);
-        List<SocketChannel> all = new ArrayList<>();
+        TcpStreams near = new TcpStreams(endpoint, isSending, gigabitsPerSecond);
+        // All are connected first, so that no handshake competes with the others' traffic.
+        near.connectAll(endpoint, count);
+        near.activate(count);
+        return near;
+    }
+
+    /** Connects streams that send nothing until {@link #activate}. */
+    static TcpStreams idle(Endpoint endpoint, int count) {
+        TcpStreams near = new TcpStreams(endpoint, true, UNLIMITED);
+        near.connectAll(endpoint, count);
+        return near;
+    }
+
+    /** Consecutive source ports collide less than random ones in the hashes on the path. */
+    private void connectAll(Endpoint endpoint, int count) {
         try {
-            // All are connected first, so that no handshake competes with the others' traffic.
             for (int i = 0; i < count; i++) {
-                all.add(endpoint.namespace().call(() -> open(endpoint)));
+                int port = i == 0 ? 0 : streams.getLast().socket().getLocalPort() + 1;
+                add(endpoint.namespace().call(() -> open(endpoint, port)));
             }
         } catch (RuntimeException e) {
-            all.forEach(TcpStreams::closeQuietly);
+            close();
             throw e;
         }
-        all.forEach(streams::add);
-        return streams;
     }
 
     static boolean connects(Endpoint endpoint) {
         try {
-            closeQuietly(endpoint.namespace().call(() -> open(endpoint)));
+            closeQuietly(endpoint.namespace().call(() -> open(endpoint, 0)));
             return true;
         } catch (BenchException _) {
             return false;
         }
     }
 
-    private static SocketChannel open(Endpoint endpoint) throws IOException {
+    private static SocketChannel open(Endpoint endpoint, int sourcePort) throws IOException {
         int port = endpoint.ports().stream();
         SocketChannel channel = SocketChannel.open(endpoint.family());
         try {
-            channel.bind(endpoint.local(0)).socket().connect(endpoint.peer(port), CONNECT_MILLIS);
+            try {
+                channel.bind(endpoint.local(sourcePort > PORT_MAX ? 0 : sourcePort));
+            } catch (BindException _) {
+                channel.bind(endpoint.local(0));
+            }
+            channel.socket().connect(endpoint.peer(port), CONNECT_MILLIS);
             return channel;
         } catch (IOException e) {
             channel.close();
@@ -79,9 +102,10 @@ final class TcpStreams implements Responder {
     /** Accepts {@code count} connections from the peer's address. */
     static TcpStreams listen(Endpoint endpoint, int count, boolean isSending) {
         ServerSocketChannel listener = listener(endpoint, endpoint.ports().stream(), BACKLOG);
-        TcpStreams streams = new TcpStreams(isSending, UNLIMITED);
-        streams.start(listener, "bench-acceptor", () -> streams.accept(listener, endpoint, count));
-        return streams;
+        TcpStreams far = new TcpStreams(endpoint, isSending, UNLIMITED);
+        far.channels.add(listener);
+        far.start("bench-acceptor", () -> far.accept(listener, endpoint, count));
+        return far;
     }
 
     /** Listens on consecutive ports: on all of them, or after a failure on none. */
@@ -115,47 +139,57 @@ final class TcpStreams implements Responder {
 
     private void accept(ServerSocketChannel listener, Endpoint endpoint, int count)
             throws IOException {
-        List<SocketChannel> accepted = new ArrayList<>();
-        try {
-            while (accepted.size() < count) {
-                SocketChannel channel = listener.accept();
-                InetSocketAddress from = (InetSocketAddress) channel.getRemoteAddress();
-                if (from.getAddress().equals(endpoint.peer(0).getAddress())) {
-                    accepted.add(channel);
-                } else {
-                    channel.close();
-                }
+        for (int accepted = 0; accepted < count; ) {
+            SocketChannel channel = listener.accept();
+            InetSocketAddress from = (InetSocketAddress) channel.getRemoteAddress();
+            if (from.getAddress().equals(endpoint.peer(0).getAddress())) {
+                add(channel);
+                accepted++;
+            } else {
+                channel.close();
             }
-        } finally {
-            accepted.forEach(this::add);
         }
+        activate(count);
     }
 
-    private void add(SocketChannel channel) {
-        start(
-                channel,
-                isSending ? "bench-sender" : "bench-receiver",
-                () -> {
-                    // A reset discards queued data, which would load the next measurement.
-                    channel.setOption(StandardSocketOptions.SO_LINGER, 0);
-                    if (isSending) {
-                        send(channel);
-                    } else {
-                        receive(channel);
-                    }
-                });
+    private synchronized void add(SocketChannel channel) {
+        try {
+            // A reset discards queued data, which would load the next measurement.
+            channel.setOption(StandardSocketOptions.SO_LINGER, 0);
+        } catch (IOException _) {
+            // The other end has closed the stream, which its thread will notice.
+        }
+        if (isClosed) {
+            closeQuietly(channel);
+            return;
+        }
+        streams.add(channel);
+        channels.add(channel);
+    }
+
+    /** Starts further streams, until this many run. */
+    synchronized void activate(int count) {
+        while (active < count && !isClosed) {
+            int flow = active++;
+            SocketChannel channel = streams.get(flow);
+            start(
+                    isSending ? "bench-sender" : "bench-receiver",
+                    () -> {
+                        affinity.pinFlow(flow);
+                        if (isSending) {
+                            send(channel);
+                        } else {
+                            receive(channel);
+                        }
+                    });
+        }
     }
 
     private interface Work {
         void run() throws IOException;
     }
 
-    private synchronized void start(Closeable channel, String name, Work work) {
-        if (isClosed) {
-            closeQuietly(channel);
-            return;
-        }
-        channels.add(channel);
+    private synchronized void start(String name, Work work) {
         threads.add(
                 Thread.ofPlatform()
                         .daemon()

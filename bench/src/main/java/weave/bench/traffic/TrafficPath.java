@@ -22,7 +22,7 @@ public record TrafficPath(
 
     /** Whether one TCP connection can be opened. */
     public boolean connects() {
-        try (Responder _ = far.apply(new Responder.Spec(Responder.Kind.TCP_SINK, 1, 0))) {
+        try (Responder _ = far.apply(Responder.Spec.of(Responder.Kind.TCP_SINK))) {
             return TcpStreams.connects(near);
         }
     }

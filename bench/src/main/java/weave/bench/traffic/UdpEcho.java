@@ -6,7 +6,9 @@ import java.util.concurrent.FutureTask;
 import weave.bench.lab.Namespace;
 import weave.linux.call.CallState;
 
-/** Returns the datagrams of a {@link PingPong}. */
+/**
+ * Returns the datagrams of a {@link PingPong} or {@link PathMtuProbe}, without fragmenting them.
+ */
 final class UdpEcho implements Responder {
     private static final int WAIT_MILLIS = 50;
 
@@ -17,17 +19,19 @@ final class UdpEcho implements Responder {
     UdpEcho(Endpoint endpoint) {
         socket = endpoint.udp(endpoint.ports().echo(true), endpoint.ports().echo(false));
         socket.receiveTimeout(WAIT_MILLIS);
-        task = endpoint.namespace().begin("bench-echo", this::run);
+        socket.forbidFragments();
+        task = endpoint.namespace().begin("bench-echo", () -> run(endpoint.affinity()));
     }
 
-    private Void run() {
-        Affinity.pinToLast();
+    private Void run(Affinity affinity) {
+        affinity.pinToLast();
         CallState state = new CallState();
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment bytes = arena.allocate(PingPong.LENGTH, Long.BYTES);
+            MemorySegment bytes = arena.allocate(UdpProbe.LENGTH_MAX, Long.BYTES);
             while (!stopped) {
-                if (socket.receive(state, bytes) == PingPong.LENGTH) {
-                    socket.send(state, bytes);
+                int length = socket.receive(state, bytes);
+                if (length > 0) {
+                    socket.send(state, bytes, length);
                 }
             }
         }

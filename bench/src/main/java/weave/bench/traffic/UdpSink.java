@@ -33,16 +33,18 @@ final class UdpSink implements Responder {
      * @param length the length of the payload
      * @param mark the first bytes of the payload; a datagram with another mark is from another run
      */
-    UdpSink(Endpoint endpoint, int length, long mark) {
+    UdpSink(Endpoint endpoint, int flow, int length, long mark) {
         this.length = length;
         this.mark = mark;
-        socket = endpoint.udp(endpoint.ports().datagrams(true), endpoint.ports().datagrams(false));
+        Ports ports = endpoint.ports();
+        socket = endpoint.udp(ports.datagrams(flow, true), ports.datagrams(flow, false));
         receiver = new DatagramReceiver(state, socket.fd(), BATCH, length + HEADROOM);
         Pollfd.set(readable, 0, socket.fd(), Pollfd.POLLIN);
-        task = endpoint.namespace().begin("bench-sink", this::run);
+        task = endpoint.namespace().begin("bench-sink", () -> run(endpoint.affinity(), flow));
     }
 
-    private Void run() {
+    private Void run(Affinity affinity, int flow) {
+        affinity.pinFlow(flow);
         FrameMemory memory = receiver.memory();
         long total = 0;
         long firstNanos = 0;
@@ -76,9 +78,14 @@ final class UdpSink implements Responder {
         return new Count(received, spanNanos);
     }
 
+    /** Lets its thread end, without waiting for it. */
+    void stop() {
+        stopped = true;
+    }
+
     @Override
     public void close() {
-        stopped = true;
+        stop();
         try (socket;
                 receiver;
                 arena) {

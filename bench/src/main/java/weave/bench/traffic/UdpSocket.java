@@ -5,12 +5,14 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import weave.core.udp.SocketFamily;
 import weave.core.udp.UdpAddress;
 import weave.linux.LinuxException;
 import weave.linux.call.CallState;
 import weave.linux.call.Datagrams;
 import weave.linux.call.FileDescriptor;
 import weave.linux.call.Sockets;
+import weave.linux.socket.Ipv6Constants;
 import weave.linux.socket.SockaddrIn;
 import weave.linux.socket.SockaddrIn6;
 import weave.linux.socket.SocketConstants;
@@ -25,9 +27,11 @@ public final class UdpSocket implements AutoCloseable {
     private static final int BUFFER_LENGTH = 4 * 1024 * 1024;
 
     private final FileDescriptor file;
+    private final boolean isIpv6;
 
-    private UdpSocket(FileDescriptor file) {
+    private UdpSocket(FileDescriptor file, boolean isIpv6) {
         this.file = file;
+        this.isIpv6 = isIpv6;
     }
 
     public static UdpSocket open(String ip, int port, String otherIp, int otherPort) {
@@ -41,7 +45,7 @@ public final class UdpSocket implements AutoCloseable {
                                 isIpv6 ? SocketConstants.AF_INET6 : SocketConstants.AF_INET,
                                 SocketConstants.SOCK_DGRAM | SocketConstants.SOCK_CLOEXEC,
                                 0));
-        UdpSocket socket = new UdpSocket(file);
+        UdpSocket socket = new UdpSocket(file, isIpv6);
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment address = arena.allocate(SockaddrIn6.LAYOUT);
             int length = (int) (isIpv6 ? SockaddrIn6.SIZE : SockaddrIn.SIZE);
@@ -84,9 +88,28 @@ public final class UdpSocket implements AutoCloseable {
         }
     }
 
+    /** Has datagrams leave whole or not at all. */
+    void forbidFragments() {
+        SocketFamily family = isIpv6 ? SocketFamily.IPV6 : SocketFamily.IPV4;
+        LinuxException.check(
+                "setsockopt(IP_MTU_DISCOVER)", family.setDontFragment(new CallState(), fd(), true));
+    }
+
+    /** The MTU of the route to the remote address, as far as the kernel knows it. */
+    int routeMtu() {
+        int level = isIpv6 ? SocketConstants.IPPROTO_IPV6 : SocketConstants.IPPROTO_IP;
+        int option = isIpv6 ? Ipv6Constants.IPV6_MTU : SocketConstants.IP_MTU;
+        return LinuxException.check(
+                "getsockopt(IP_MTU)", Sockets.getsockoptInt(new CallState(), fd(), level, option));
+    }
+
     /** Sends a datagram. Returns its length or {@code -errno}. */
     int send(CallState state, MemorySegment bytes) {
-        return Datagrams.sendto(state, fd(), bytes.address(), (int) bytes.byteSize(), 0, 0, 0);
+        return send(state, bytes, (int) bytes.byteSize());
+    }
+
+    int send(CallState state, MemorySegment bytes, int length) {
+        return Datagrams.sendto(state, fd(), bytes.address(), length, 0, 0, 0);
     }
 
     /** Waits for a datagram. Returns its length or {@code -errno}. */

@@ -30,7 +30,14 @@ class DiagnosisTest {
         Map<Counter, Double> all = new HashMap<>(rates);
         all.put(Counter.TCP_SENT, 100_000.0);
         return new Usage(
-                cpu, new Share("3", cpu), Share.NONE, new Share("0", queue), all, "mq", 4 << 20);
+                cpu,
+                new Share("3", cpu),
+                Share.NONE,
+                new Share("0", queue),
+                all,
+                "mq",
+                4 << 20,
+                Usage.OtherLoad.NONE);
     }
 
     private List<Kind> diagnose(Connection connection, double one, double eight, Usage usage) {
@@ -118,6 +125,25 @@ class DiagnosisTest {
         assertRemedy("allow ESP");
         diagnose(new Connection("", "sleeve", true, 1, ""), 3, 3, BUSY);
         assertTrue(found.getFirst().evidence().contains("lacks ESP"), found::toString);
+    }
+
+    @Test
+    void shouldNameTheAllowanceWhenTheNicCountsExcessPackets() {
+        linkRate = 5;
+        linkUsage = usage(0.7, 0.3, Map.of(Counter.ALLOWANCE_EXCEEDED, 900.0));
+        assertEquals(List.of(Kind.LINK), diagnose(VXLAN, 4.8, 4.8, linkUsage));
+        assertRemedy("larger instance");
+    }
+
+    @Test
+    void shouldNameTheSwitchesWhenThePathIsNarrowerThanTheHostsMtu() {
+        PairFacts hosts = new PairFacts(Samples.HOSTS.client(), Samples.HOSTS.server(), 50, 1450);
+        PathResult link = new PathResult("link", List.of(), List.of(), null, Map.of(), Map.of());
+
+        found = Diagnosis.of(hosts, List.of(), List.of(link));
+
+        assertEquals(Kind.MTU, found.getFirst().kind());
+        assertRemedy("mtu 1450");
     }
 
     @Test

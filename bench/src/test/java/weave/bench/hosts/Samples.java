@@ -22,7 +22,7 @@ final class Samples {
     private Samples() {}
 
     static PairFacts hosts(String clientName) {
-        return new PairFacts(host(clientName, "192.0.2.1"), host("two", "192.0.2.2"), 50);
+        return new PairFacts(host(clientName, "192.0.2.1"), host("two", "192.0.2.2"), 50, 1500);
     }
 
     private static HostDescription host(String name, String address) {
@@ -40,6 +40,7 @@ final class Samples {
                          "nics": [{"name": "eth0", "hardware": true, "megabits": 25000,
                            "zeroCopy": "yes", "gsoMax": 65536, "tsoMax": 524280}]}
                         """),
+                List.of(),
                 null);
     }
 

@@ -118,11 +118,22 @@ final class BenchHost {
 
     JsonNode results() {
         assertEquals(0, awaitExit(), this::output);
+        return savedResults();
+    }
+
+    JsonNode savedResults() {
         try {
             return new ObjectMapper().readTree(file("result.json")).get("results");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Runs a command of {@code weave} with the same files. */
+    void weave(String arguments) {
+        List<String> command = new ArrayList<>(List.of(Host.DIST.resolve("bin/weave").toString()));
+        command.addAll(List.of(arguments.split(" ")));
+        host.namespace().run(inside(command)).orFail();
     }
 
     String file(String name) {

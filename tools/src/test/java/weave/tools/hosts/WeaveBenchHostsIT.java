@@ -30,6 +30,7 @@ class WeaveBenchHostsIT {
                     "tcp-reverse",
                     "tcp-8",
                     "tcp-8-reverse",
+                    "tcp-max",
                     "tcp-cpu-client",
                     "tcp-cpu-server",
                     "udp-64",
@@ -140,13 +141,45 @@ class WeaveBenchHostsIT {
     void shouldCleanUpBothHostsWhenTheServerIsKilled() {
         String before = traces();
         client.hosts(server.serve(), two.address(), ENDLESS);
-        client.awaitOutput("round 1 of");
+        client.awaitOutput("round 2 of");
 
         server.signal("KILL");
 
         assertEquals(1, client.awaitExit(), client::output);
-        assertTrue(client.output().contains("lost the connection"), client::output);
+        assertTrue(client.output().contains("weave-bench: lost the connection"), client::output);
+        assertMeasured(client.savedResults(), "one", "latency-typical");
         Await.until(() -> before + "is now\n" + traces(), Host.SOON, () -> traces().equals(before));
+    }
+
+    @Test
+    void shouldKeepTheFinishedRoundsWhenInterrupted() {
+        client.hosts(
+                server.serve("--cpus=0"),
+                two.address(),
+                SMALL,
+                "--rounds=1000",
+                "--measure=latency",
+                "--streams=3",
+                "--udp-flows=2",
+                "--variant=one=");
+        client.awaitOutput("the remaining rounds take about");
+
+        client.signal("INT");
+
+        assertNotEquals(0, client.awaitExit());
+        server.awaitExit();
+        JsonNode results = client.savedResults();
+        for (String metric : List.of("tcp-3", "udp-64x2", "latency-typical")) {
+            assertMeasured(results, "one", metric);
+        }
+        assertEquals("interrupted", results.get("incomplete").asText());
+        assertEquals("[0]", results.at("/hosts/server/trafficCpus").toString());
+        assertEquals(
+                BenchRun.median(results.get("figures"), "link", "latency-typical"),
+                results.at("/paths/0/latency/latency/2/micros").asDouble(),
+                0.001);
+        assertTrue(client.output().contains("Verdict\nIncomplete"), client::output);
+        assertTrue(client.file("report.html").contains("<dt>Incomplete</dt>"));
     }
 
     @Test

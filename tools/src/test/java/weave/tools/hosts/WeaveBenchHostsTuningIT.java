@@ -5,10 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static weave.tools.hosts.BenchHost.assertNamed;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,7 +18,6 @@ import weave.testkit.Soak;
 @Privileged
 class WeaveBenchHostsTuningIT {
     private static final String TUNE = "--tune=throughput";
-    private static final int CLASSES = 256;
 
     @RegisterExtension final Lab lab = Lab.vxlan();
 
@@ -60,8 +55,8 @@ class WeaveBenchHostsTuningIT {
     }
 
     @Test
-    void shouldNameTheLimitAndFindDirectRoutingWhenUdpFlowsAreLimited() throws IOException {
-        limitUdpFlows(one);
+    void shouldNameTheLimitAndFindDirectRoutingWhenUdpFlowsAreLimited() {
+        FlowLimits.add(one.namespace(), "eth0", 200, FlowLimits.UDP, one.folder());
 
         JsonNode results = measure(TUNE, "--rounds=6", "--measure=tcp");
 
@@ -69,21 +64,23 @@ class WeaveBenchHostsTuningIT {
         assertTrue(lines(results).contains("--direct-routing"), lines(results));
     }
 
-    /** Source ports with the same low byte share 200 Mbit/s. */
-    private static void limitUdpFlows(Host host) throws IOException {
-        String on = " add dev eth0 parent 1: ";
-        String filter = "filter" + on + "prio 1 protocol ip ";
-        List<String> lines = new ArrayList<>(List.of("qdisc add dev eth0 root handle 1: htb"));
-        lines.add(filter + "handle 2: u32 divisor " + CLASSES);
-        for (int i = 0; i < CLASSES; i++) {
-            String id = "1:%x".formatted(i + 1);
-            lines.add(
-                    "class" + on + "classid " + id + " htb rate 200mbit burst 256k quantum 65536");
-            lines.add(filter + "u32 ht 2:%x: match u32 0 0 flowid %s".formatted(i, id));
-        }
-        lines.add(filter + "u32 match ip protocol 17 0xff hashkey mask 0x00ff0000 at 20 link 2:");
-        String batch = Files.write(host.folder().resolve("htb"), lines).toString();
-        host.namespace().run("tc", "-batch", batch).orFail();
+    @Test
+    void shouldFindFlagsThatSaveCpuWhenTheLinkIsFull() {
+        one.namespace()
+                .run(
+                        "tc qdisc add dev eth0 root tbf rate 500mbit burst 256k latency 20ms"
+                                .split(" "))
+                .orFail();
+
+        JsonNode results =
+                measure(
+                        "--tune=cpu",
+                        "--rounds=6",
+                        "--measure=tcp",
+                        "--baseline=--datapath=sleeve --offloads=off",
+                        "--variant=kernel=--datapath=auto");
+
+        assertEquals("[\"--datapath=auto\"]", lines(results));
     }
 
     /** The candidates keep the datapath, which would otherwise win by itself. */

@@ -2,14 +2,17 @@ package weave.bench.hosts.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.bench.hosts.agent.HostCounters.Counter;
+import weave.bench.hosts.agent.HostCounters.OwnTicks;
 import weave.bench.hosts.agent.HostCounters.Ticks;
 import weave.bench.lab.Commands;
 import weave.bench.lab.CpuTime;
@@ -24,50 +27,135 @@ final class CounterReader {
                     "(?m)^\\s*(?:rx[_-]?(?:queue_)?|queue_|\\[)([0-9]{1,4})[\\]_.: ]+"
                             + "(?:packets|rx_cnt|rx_ucast_packets): ([0-9]{1,18})$");
 
-    private final String device;
-    private final List<String> nics;
+    /** The counters of ena. Its link-local allowance does not concern traffic between hosts. */
+    private static final Pattern ALLOWANCE =
+            Pattern.compile(
+                    "(?m)^\\s*(?:bw_in|bw_out|pps|conntrack)_allowance_exceeded: ([0-9]{1,18})$");
 
-    CounterReader(HostDescription host) {
-        device = host.device();
-        nics = host.nics().stream().map(nic -> nic.path("name").asText()).toList();
-    }
+    /** Fields of proc_pid_stat(5), counted from the one after the name. */
+    private static final int UTIME = 11;
+
+    private static final int STIME = 12;
+
+    private final String device;
+    private final List<String> devices;
+    private final List<String> nics;
+    private final Namespace namespace;
+    private final List<Long> watched;
+    private final List<Long> own;
 
     /**
      * @param namespace of the traffic's end
-     * @param daemons the process ids of the path's daemon
+     * @param watched the ids of the daemons whose threads it reads, besides this process's
+     * @param own the ids of the daemons whose CPU time is the benchmark's
      */
-    HostCounters read(Namespace namespace, List<Long> daemons) {
+    CounterReader(HostDescription host, Namespace namespace, List<Long> watched, List<Long> own) {
+        device = host.device();
+        devices = host.devices();
+        nics = host.nics().stream().map(nic -> nic.path("name").asText()).toList();
+        this.namespace = namespace;
+        this.watched = withThisProcess(watched);
+        this.own = withThisProcess(own);
+    }
+
+    private static List<Long> withThisProcess(List<Long> pids) {
+        return Stream.concat(pids.stream(), Stream.of(ProcessHandle.current().pid())).toList();
+    }
+
+    /**
+     * @param isEnd whether it ends an interval; tc and ethtool run outside of that
+     */
+    HostCounters read(boolean isEnd) {
+        if (!isEnd) {
+            return read(Statistics.read(device, nics));
+        }
+        HostCounters last = read(Statistics.NONE);
+        Statistics statistics = Statistics.read(device, nics);
+        Map<Counter, Long> counters = new EnumMap<>(last.counters());
+        statistics.addTo(counters);
+        return last.with(counters, statistics.queuePackets(), statistics.qdiscKind());
+    }
+
+    /** The output of tc for the root qdisc, and of ethtool for the NICs. */
+    private record Statistics(JsonNode qdisc, String ofNics) {
+        static final Statistics NONE = new Statistics(Json.parse(""), "");
+
+        static Statistics read(String device, List<String> nics) {
+            return new Statistics(
+                    Json.parse(output("tc", "-s", "-j", "qdisc", "show", "dev", device, "root"))
+                            .path(0),
+                    nics.stream()
+                            .map(nic -> output("ethtool", "-S", nic))
+                            .collect(Collectors.joining("\n")));
+        }
+
+        void addTo(Map<Counter, Long> counters) {
+            counters.put(Counter.QDISC_DROPS, qdisc.path("drops").asLong());
+            counters.put(Counter.QDISC_THROTTLES, qdisc.path("overlimits").asLong());
+            counters.put(Counter.ALLOWANCE_EXCEEDED, allowanceExceeded(ofNics));
+        }
+
+        String qdiscKind() {
+            return qdisc.path("kind").asText();
+        }
+
+        Map<Integer, Long> queuePackets() {
+            Map<Integer, Long> queues = new HashMap<>();
+            addQueuePackets(ofNics, queues);
+            return queues;
+        }
+    }
+
+    private HostCounters read(Statistics statistics) {
         Map<Counter, Long> counters = new EnumMap<>(Counter.class);
-        JsonNode qdisc = rootQdisc();
-        counters.put(Counter.QDISC_DROPS, qdisc.path("drops").asLong());
-        counters.put(Counter.QDISC_THROTTLES, qdisc.path("overlimits").asLong());
-        Map<Integer, Long> queues = new HashMap<>();
-        nics.forEach(nic -> addQueuePackets(output("ethtool", "-S", nic), queues));
-        counters.put(Counter.NIC_DROPS, nicDrops(ProcFiles.read("/proc/net/dev"), nics));
+        statistics.addTo(counters);
+        String netDev = ProcFiles.read("/proc/net/dev");
+        counters.put(Counter.NIC_DROPS, nicDrops(netDev, nics));
+        counters.put(Counter.BYTES_RECEIVED, sum(netDev, devices, 1));
+        counters.put(Counter.BYTES_SENT, sum(netDev, devices, 9));
         counters.put(Counter.BACKLOG_DROPS, backlogDrops());
         counters.put(Counter.SOCKET_DROPS, socketDrops());
         String snmp = namespace.call(() -> ProcFiles.read("/proc/thread-self/net/snmp"));
         counters.put(Counter.TCP_SENT, snmp(snmp, "Tcp:", "OutSegs"));
         counters.put(Counter.TCP_RETRANSMITTED, snmp(snmp, "Tcp:", "RetransSegs"));
         long buffer = namespace.call(() -> Math.min(limit("tcp_rmem"), limit("tcp_wmem")));
-        List<Long> processes = new ArrayList<>(daemons);
-        processes.add(ProcessHandle.current().pid());
+        Map<String, Path> threads = threads(watched);
         return new HostCounters(
                 System.nanoTime(),
                 cpus(ProcFiles.read("/proc/stat")),
-                threads(processes),
-                queues,
+                each(threads, CpuTime::threadNanos),
+                each(threads, CpuTime::waitNanos),
+                ownTicks(),
+                statistics.queuePackets(),
                 counters,
-                qdisc.path("kind").asText(),
+                statistics.qdiscKind(),
                 buffer);
+    }
+
+    private OwnTicks ownTicks() {
+        long user = 0;
+        long system = 0;
+        for (long pid : own) {
+            String stat = ProcFiles.read("/proc/" + pid + "/stat");
+            String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ");
+            if (fields.length > STIME) {
+                user += Long.parseLong(fields[UTIME]);
+                system += Long.parseLong(fields[STIME]);
+            }
+        }
+        return new OwnTicks(ProcFiles.read("/proc/sys/kernel/random/boot_id"), user + system, user);
     }
 
     private static String output(String... command) {
         return Commands.exists(command[0]) ? Commands.run(List.of(command)).stdout() : "";
     }
 
-    private JsonNode rootQdisc() {
-        return Json.parse(output("tc", "-s", "-j", "qdisc", "show", "dev", device, "root")).path(0);
+    static long allowanceExceeded(String statistics) {
+        return ALLOWANCE
+                .matcher(statistics)
+                .results()
+                .mapToLong(line -> Long.parseLong(line.group(1)))
+                .sum();
     }
 
     static void addQueuePackets(String statistics, Map<Integer, Long> into) {
@@ -79,16 +167,20 @@ final class CounterReader {
 
     /** The sum of the columns drop and fifo of both directions. */
     static long nicDrops(String netDev, List<String> nics) {
-        long drops = 0;
+        return sum(netDev, nics, 4, 5, 12, 13);
+    }
+
+    private static long sum(String netDev, List<String> interfaces, int... columns) {
+        long sum = 0;
         for (String line : netDev.lines().toList()) {
             String[] fields = line.strip().split("[: ]+");
-            if (nics.contains(fields[0])) {
-                for (int column : new int[] {4, 5, 12, 13}) {
-                    drops += Long.parseLong(fields[column]);
+            if (interfaces.contains(fields[0])) {
+                for (int column : columns) {
+                    sum += Long.parseLong(fields[column]);
                 }
             }
         }
-        return drops;
+        return sum;
     }
 
     private static long backlogDrops() {
@@ -126,18 +218,27 @@ final class CounterReader {
         for (String line : stat.lines().filter(one -> one.matches("cpu[0-9].*")).toList()) {
             cpus.put(
                     Integer.valueOf(line.substring("cpu".length(), line.indexOf(' '))),
-                    new Ticks(CpuTime.busyTicks(line), CpuTime.idleTicks(line)));
+                    new Ticks(
+                            CpuTime.busyTicks(line),
+                            CpuTime.idleTicks(line),
+                            CpuTime.userTicks(line),
+                            CpuTime.interruptTicks(line)));
         }
         return cpus;
     }
 
-    private static Map<String, Long> threads(List<Long> processes) {
-        Map<String, Long> threads = new HashMap<>();
+    private static Map<String, Long> each(Map<String, Path> threads, Function<Path, Long> figure) {
+        return threads.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, one -> figure.apply(one.getValue())));
+    }
+
+    private static Map<String, Path> threads(List<Long> processes) {
+        Map<String, Path> threads = new HashMap<>();
         for (long pid : processes) {
             for (Path thread : ProcFiles.numbered("/proc/" + pid + "/task")) {
                 String name = ProcFiles.read(thread + "/comm");
                 if (name.startsWith("weave-") || name.startsWith("bench-")) {
-                    threads.put(name + " " + thread.getFileName(), CpuTime.threadNanos(thread));
+                    threads.put(name + " " + thread.getFileName(), thread);
                 }
             }
         }

@@ -37,7 +37,13 @@ public interface HostAgent {
     /** Removes the containers and temporary daemons of these slots, as far as they exist. */
     void remove(List<Integer> slots);
 
-    HostCounters counters(int slot);
+    /**
+     * @param isEnd whether the measurement ends, or begins
+     */
+    HostCounters counters(int slot, boolean isEnd);
+
+    /** The host's counters at both ends of a short interval, which it waits for. */
+    List<HostCounters> baseline();
 
     /** Starts a responder, in place of any other of its kind. */
     void startResponder(int slot, Responder.Spec spec);

@@ -7,6 +7,8 @@ import java.util.Map;
  *
  * @param nanos the host's monotonic clock
  * @param threadNanos the CPU time of the daemon's and the benchmark's threads, by name and id
+ * @param waitNanos the time that the same threads have waited for a CPU
+ * @param own the CPU time of the benchmark's own processes
  * @param queuePackets received packets by NIC queue, if the driver counts them
  * @param qdisc the kind of the interface's root qdisc
  * @param tcpBuffer the lower of the limits in {@code tcp_rmem} and {@code tcp_wmem}, in bytes
@@ -15,12 +17,41 @@ public record HostCounters(
         long nanos,
         Map<Integer, Ticks> cpus,
         Map<String, Long> threadNanos,
+        Map<String, Long> waitNanos,
+        OwnTicks own,
         Map<Integer, Long> queuePackets,
         Map<Counter, Long> counters,
         String qdisc,
         long tcpBuffer) {
-    /** A CPU's time in hundredths of a second. */
-    public record Ticks(long busy, long idle) {}
+    HostCounters with(
+            Map<Counter, Long> otherCounters, Map<Integer, Long> otherPackets, String otherQdisc) {
+        return new HostCounters(
+                nanos,
+                cpus,
+                threadNanos,
+                waitNanos,
+                own,
+                otherPackets,
+                otherCounters,
+                otherQdisc,
+                tcpBuffer);
+    }
+
+    /**
+     * A CPU's time in hundredths of a second.
+     *
+     * @param user the part of {@code busy} outside the kernel
+     * @param interrupts the part in hardware and software interrupts
+     */
+    public record Ticks(long busy, long idle, long user, long interrupts) {}
+
+    /**
+     * The time of processes in the same unit.
+     *
+     * @param bootId of the kernel, which is the same at both ends if they are containers on one
+     *     machine
+     */
+    public record OwnTicks(String bootId, long busy, long user) {}
 
     /** Those of TCP belong to the namespace of the traffic's end, the others to the host. */
     public enum Counter {
@@ -30,6 +61,11 @@ public record HostCounters(
         NIC_DROPS,
         BACKLOG_DROPS,
         QDISC_DROPS,
-        QDISC_THROTTLES
+        QDISC_THROTTLES,
+
+        /** Packets that a cloud has queued or dropped beyond the instance's allowances. */
+        ALLOWANCE_EXCEEDED,
+        BYTES_SENT,
+        BYTES_RECEIVED
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import weave.bench.report.Environment;
 
 /**
@@ -11,6 +12,7 @@ import weave.bench.report.Environment;
  *
  * @param usesEsp whether a weaved already encrypts in the kernel to the other host
  * @param inspection the output of {@code weave tune --json} for the route to the other host
+ * @param trafficCpus those of {@code --cpus}; empty without
  * @param installed the daemon that the operator runs; null if none responds
  */
 public record HostDescription(
@@ -21,7 +23,13 @@ public record HostDescription(
         boolean usesEsp,
         Environment environment,
         JsonNode inspection,
+        List<Integer> trafficCpus,
         DaemonState installed) {
+    public HostDescription {
+        // An older result lacks them.
+        trafficCpus = trafficCpus == null ? List.of() : trafficCpus;
+    }
+
     /** How a temporary daemon with these flags would affect this host's other traffic. */
     public Optional<String> disruption(TuningFlags flags) {
         if (usesEsp && flags.usesEsp()) {
@@ -41,8 +49,18 @@ public record HostDescription(
         return route().path("device").asText();
     }
 
-    public int pathMtu() {
-        return route().path("mtu").asInt();
+    /** All interfaces that route to the other host; several with ECMP. */
+    public List<String> devices() {
+        return routes().map(route -> route.path("device").asText()).distinct().toList();
+    }
+
+    private Stream<JsonNode> routes() {
+        return inspection.path("routes").valueStream();
+    }
+
+    /** The lowest MTU that is set for the routes to the other host. */
+    public int routeMtu() {
+        return routes().mapToInt(route -> route.path("mtu").asInt()).min().orElse(0);
     }
 
     public boolean sharesSubnet() {

@@ -3,6 +3,7 @@ package weave.bench.hosts.agent;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -16,7 +17,9 @@ import weave.bench.lab.BenchException;
 import weave.bench.lab.Commands;
 import weave.bench.lab.Json;
 import weave.bench.lab.Namespace;
+import weave.bench.lab.Patience;
 import weave.bench.report.Environment;
+import weave.bench.traffic.Affinity;
 import weave.bench.traffic.Endpoint;
 import weave.bench.traffic.Ports;
 import weave.bench.traffic.Responder;
@@ -29,9 +32,13 @@ import weave.core.fastdp.EspKernel;
 public final class LocalAgent implements HostAgent, AutoCloseable {
     /**
      * @param weaved the path of the program
+     * @param affinity of the threads that send and receive
      * @param allowsDisruption whether the operator has given {@code --allow-disruption}
      */
-    public record Settings(String weaved, Ports ports, boolean allowsDisruption) {}
+    public record Settings(
+            String weaved, Ports ports, Affinity affinity, boolean allowsDisruption) {}
+
+    private static final Duration BASELINE = Duration.ofMillis(300);
 
     private final Settings settings;
     private final Session session;
@@ -60,7 +67,14 @@ public final class LocalAgent implements HostAgent, AutoCloseable {
             throw new BenchException("link-local IPv6 addresses are not supported; use another");
         }
         String ip = session.localAddress().getHostAddress();
-        endpoints.put(LINK, new Endpoint(Namespace.OWN, ip, peer.getHostAddress(), settings.ports));
+        endpoints.put(
+                LINK,
+                new Endpoint(
+                        Namespace.OWN,
+                        ip,
+                        peer.getHostAddress(),
+                        settings.ports,
+                        settings.affinity));
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
@@ -84,6 +98,7 @@ public final class LocalAgent implements HostAgent, AutoCloseable {
                             hasEspPolicy(link.peerIp()),
                             environment,
                             inspection,
+                            settings.affinity.cpus(),
                             inspection.path("daemon").path("datapath").asText().isEmpty()
                                     ? null
                                     : daemon(INSTALLED));
@@ -161,7 +176,13 @@ public final class LocalAgent implements HostAgent, AutoCloseable {
         daemon.attach(ip + "/" + SessionNames.PREFIX_LENGTH);
         String peerIp = names.containerIp(slot, !isServer, range);
         endpoints.put(
-                slot, new Endpoint(daemon.container().orElseThrow(), ip, peerIp, settings.ports));
+                slot,
+                new Endpoint(
+                        daemon.container().orElseThrow(),
+                        ip,
+                        peerIp,
+                        settings.ports,
+                        settings.affinity));
     }
 
     /** This host's end of a path. */
@@ -189,9 +210,22 @@ public final class LocalAgent implements HostAgent, AutoCloseable {
     }
 
     @Override
-    public synchronized HostCounters counters(int slot) {
+    public synchronized HostCounters counters(int slot, boolean isEnd) {
         List<Long> pids = slot == LINK ? List.of() : daemonOf(slot).pids();
-        return new CounterReader(describe()).read(endpoint(slot).namespace(), pids);
+        return new CounterReader(describe(), endpoint(slot).namespace(), pids, pids).read(isEnd);
+    }
+
+    /** The installation's work is other load; that of a temporary daemon that polls is not. */
+    @Override
+    public synchronized List<HostCounters> baseline() {
+        List<Long> installed = new ArrayList<>();
+        List<Long> temporary = new ArrayList<>();
+        daemons.forEach((slot, daemon) ->
+                (slot == INSTALLED ? installed : temporary).addAll(daemon.pids()));
+        CounterReader reader = new CounterReader(describe(), Namespace.OWN, installed, temporary);
+        HostCounters first = reader.read(false);
+        Patience.pause(BASELINE);
+        return List.of(first, reader.read(true));
     }
 
     @Override

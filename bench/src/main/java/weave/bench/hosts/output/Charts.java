@@ -22,7 +22,7 @@ final class Charts {
 
     private static final int WIDTH = 460;
     private static final int LABELS = 120;
-    private static final int BARS = 280;
+    private static final int BARS = 265;
     private static final int ROW = 24;
     private static final int PLOT_LEFT = 52;
     private static final int PLOT_WIDTH = 380;
@@ -60,7 +60,15 @@ final class Charts {
         add(
                 "<path class='interval' d='M%.1f %d v8 v-4 H%.1f v-4 v8'/>",
                 LABELS + spread.low() * scale, y - 4, LABELS + spread.high() * scale);
-        text(LABELS + spread.high() * scale + 6, y + 4, "start", Summaries.number(spread.median()));
+        String streams =
+                result.figure(figure.carrier(), figure.metric() + "-streams")
+                        .map(count -> " (" + Math.round(count.spread().median()) + ")")
+                        .orElse("");
+        text(
+                LABELS + spread.high() * scale + 6,
+                y + 4,
+                "start",
+                Summaries.number(spread.median()) + streams);
     }
 
     /** The latency of each path by percentile, with both axes logarithmic. */
@@ -90,7 +98,7 @@ final class Charts {
         }
         return chart.figure(
                 title,
-                "one way, in µs, by percentile",
+                "answered pings, one way, in µs, by percentile",
                 PLOT_TOP + PLOT_HEIGHT + ROW,
                 "<p class='legend'>" + legend + "</p>");
     }

@@ -10,11 +10,13 @@ import weave.bench.hosts.PathResult;
 import weave.bench.hosts.TuningResult;
 import weave.bench.hosts.agent.HostDescription;
 
-/** Prints a two-host result for the terminal, with the conclusions last. */
+/** Prints a two-host result for the terminal, with the verdict first. */
 public final class HostsText {
     private HostsText() {}
 
     public static void print(HostsResult result, PrintWriter out) {
+        out.println("Verdict");
+        table(VerdictText.rows(result), out);
         List<List<String>> head = new ArrayList<>();
         head.add(List.of("client", host(result.hosts().client())));
         head.add(List.of("server", host(result.hosts().server())));
@@ -23,6 +25,9 @@ public final class HostsText {
         table(head, out);
         table(figures(result, true), out);
         out.println(Summaries.INTERVALS);
+        if (result.paths().stream().anyMatch(path -> !path.latency().isEmpty())) {
+            out.println(Summaries.LATENCIES);
+        }
         result.notes().forEach(note -> out.println(Summaries.printable("note: " + note)));
         if (!result.bottlenecks().isEmpty()) {
             out.printf("%nBottlenecks%n");
@@ -34,7 +39,7 @@ public final class HostsText {
             table(rows, out);
         }
         if (result.tuning() != null) {
-            tuning(result.tuning(), out);
+            tuning(result, out);
         }
     }
 
@@ -83,10 +88,11 @@ public final class HostsText {
         return rows;
     }
 
-    private static void tuning(TuningResult tuning, PrintWriter out) {
-        out.println("Tuning for " + tuning.goal());
+    private static void tuning(HostsResult result, PrintWriter out) {
+        TuningResult tuning = result.tuning();
+        out.println("Tuning for " + tuning.goal().quantity());
         table(trials(tuning), out);
-        out.println(Summaries.verdict(tuning));
+        out.println(Summaries.tuningOutcome(result));
         tuning.lines().forEach(line -> out.println(Summaries.printable("    " + line)));
         tuning.caveats().forEach(out::println);
     }

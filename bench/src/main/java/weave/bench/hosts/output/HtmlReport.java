@@ -9,8 +9,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.bench.hosts.HostsResult;
+import weave.bench.hosts.PathResult;
 import weave.bench.hosts.TuningResult;
 import weave.bench.hosts.agent.HostDescription;
+import weave.bench.traffic.SaturatingTcpProbe;
 import weave.bench.traffic.TcpProbe;
 
 /** Renders a two-host result as one HTML file, without scripts or external resources. */
@@ -28,6 +30,11 @@ public final class HtmlReport {
               padding: 0 1em }
             h1 { font-size: 1.6em; overflow-wrap: anywhere }
             h2 { font-size: 1.2em; margin-top: 2em }
+            .verdict { display: grid; grid-template-columns: auto 1fr; gap: .5em 1.2em;
+              padding: 1em 1.2em; border-left: 5px solid #009e73; background: #8881 }
+            .doubtful { border-color: #e69f00 }
+            dt { font-weight: 600 }
+            dd { margin: 0; overflow-wrap: anywhere }
             .table { overflow-x: auto }
             table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums }
             th, td { text-align: left; vertical-align: top; padding: .3em 1em .3em 0;
@@ -84,12 +91,11 @@ public final class HtmlReport {
         html.append("</head><body>\n");
         element("h1", title);
         element("p", client.environment().time() + ", " + Summaries.plan(result) + ".");
-        table(
-                List.of("path", "configuration"),
-                result.paths().stream().map(one -> List.of(one.name(), Summaries.path(one))));
+        verdict();
         if (result.tuning() != null) {
             tuning(result.tuning());
         }
+        charts();
         if (!result.bottlenecks().isEmpty()) {
             element("h2", "Bottlenecks");
             table(
@@ -102,19 +108,33 @@ public final class HtmlReport {
                                             one.evidence(),
                                             one.remedy())));
         }
-        charts();
+        element("h2", "Paths");
+        table(
+                List.of("path", "configuration"),
+                result.paths().stream().map(one -> List.of(one.name(), Summaries.path(one))));
         hosts(client, server);
         html.append("<details><summary>All figures and ratios</summary>\n");
         table(HostsText.figures(result, false));
+        element("p", Summaries.LATENCIES);
         html.append("</details>\n");
         element("p", Summaries.INTERVALS);
         result.notes().forEach(note -> element("p", "Note: " + note));
         return html.append("</body></html>\n").toString();
     }
 
+    private void verdict() {
+        boolean isDoubtful = result.incomplete() != null || !result.verdict().spoiled().isEmpty();
+        html.append(isDoubtful ? "<dl class='verdict doubtful'>\n" : "<dl class='verdict'>\n");
+        for (List<String> row : VerdictText.rows(result)) {
+            element("dt", row.getFirst());
+            element("dd", row.getLast());
+        }
+        html.append("</dl>\n");
+    }
+
     private void tuning(TuningResult tuning) {
-        element("h2", "Tuning for " + tuning.goal());
-        element("p", Summaries.verdict(tuning));
+        element("h2", "Tuning for " + tuning.goal().quantity());
+        element("p", Summaries.tuningOutcome(result));
         if (!tuning.lines().isEmpty()) {
             html.append(
                     tuning.lines().stream()
@@ -126,12 +146,42 @@ public final class HtmlReport {
     }
 
     private void charts() {
-        section("Throughput", bars("tcp(-8)?(-reverse)?|udp-[0-9]+|connections"));
+        section("Throughput", bars(Summaries.THROUGHPUTS));
         section(
                 "Latency",
                 Charts.curves(result, "latency", "Idle")
                         + Charts.curves(result, "loaded", "Beside a TCP stream"));
+        latencies();
         section("CPU per byte", bars("tcp-cpu-(client|server)"));
+    }
+
+    /** The charts' figures, and the loss that they leave out. */
+    private void latencies() {
+        List<List<String>> rows = new ArrayList<>();
+        for (String probe : List.of("latency", "loaded")) {
+            for (PathResult path : result.paths()) {
+                result.figure(path.name(), probe + "-lost")
+                        .ifPresent(lost ->
+                                rows.add(
+                                        List.of(
+                                                probe.equals("latency") ? "idle" : "beside TCP",
+                                                path.name(),
+                                                percentile(path, probe, 50),
+                                                percentile(path, probe, 99),
+                                                Summaries.loss(lost))));
+            }
+        }
+        if (!rows.isEmpty()) {
+            table(List.of("answered pings", "path", "median", "99 %", "lost pings"), rows.stream());
+        }
+    }
+
+    private static String percentile(PathResult path, String probe, int percentile) {
+        return path.latency().getOrDefault(probe, List.of()).stream()
+                .filter(point -> point.percentile() == percentile)
+                .map(point -> Summaries.number(point.micros()) + " µs")
+                .findFirst()
+                .orElse("");
     }
 
     private String bars(String metrics) {
@@ -143,7 +193,11 @@ public final class HtmlReport {
 
     private static String title(String metric) {
         if (metric.startsWith("udp-")) {
-            return "UDP datagrams of " + metric.substring("udp-".length()) + " bytes";
+            String[] parts = metric.substring("udp-".length()).split("x", 2);
+            return "UDP datagrams of "
+                    + parts[0]
+                    + " bytes"
+                    + (parts.length == 1 ? "" : " in " + parts[1] + " flows");
         }
         if (metric.startsWith("tcp-cpu-")) {
             return "One stream, on the " + metric.substring("tcp-cpu-".length());
@@ -151,7 +205,11 @@ public final class HtmlReport {
         if (metric.equals("connections")) {
             return "New TCP connections";
         }
-        return (metric.contains("-8") ? "8 TCP streams" : "1 TCP stream")
+        if (metric.equals(SaturatingTcpProbe.NAME)) {
+            return "As many TCP streams as help (n)";
+        }
+        String streams = metric.replaceAll("\\D", "");
+        return (streams.isEmpty() ? "1 TCP stream" : streams + " TCP streams")
                 + (metric.endsWith(TcpProbe.REVERSE) ? " to the client" : " to the server");
     }
 

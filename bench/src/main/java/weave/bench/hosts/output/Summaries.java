@@ -24,6 +24,13 @@ final class Summaries {
             "Intervals contain the median with 95 % confidence; with fewer than 6 rounds they span"
                     + " all values.";
 
+    static final String THROUGHPUTS = "tcp(-[0-9]+|-max)?(-reverse)?|udp-[0-9x]+|connections";
+
+    static final String LATENCIES =
+            "Latency is one way. -typical is the median of the answered pings, and -lost the"
+                    + " others. -p50, -p99 and -p99.9 also count the pings that were due during a"
+                    + " stall, so they are higher.";
+
     private Summaries() {}
 
     /** Three significant digits, or all before the decimal point. */
@@ -44,6 +51,15 @@ final class Summaries {
         return ratio(spread.median(), spread.low(), spread.high());
     }
 
+    /** A median would hide the loss of a few rounds. */
+    static String loss(Figure lost) {
+        Spread percent = lost.spread();
+        return percent.highest() == 0
+                ? "none"
+                : "%s %%, at most %s %% in a round"
+                        .formatted(number(percent.median()), number(percent.highest()));
+    }
+
     /** Text from the other host or a file cannot control the terminal. */
     static String printable(String text) {
         return text.replaceAll("[\\p{Cc}\\p{Cf}]", "?");
@@ -51,8 +67,8 @@ final class Summaries {
 
     static boolean isMain(String metric) {
         return metric.matches(
-                "tcp(-8)?(-reverse)?|tcp-cpu-.*|udp-[0-9]+|connections"
-                        + "|(latency|loaded)-(typical|p99|p99.9)");
+                THROUGHPUTS
+                        + "|tcp-max-streams|tcp-cpu-.*|(latency|loaded)-(typical|p99|p99.9|lost)");
     }
 
     static List<String> metrics(HostsResult result) {
@@ -60,9 +76,12 @@ final class Summaries {
     }
 
     static String plan(HostsResult result) {
-        return "rounds: %d, seconds per measurement: %d, path MTU: %d"
+        return "rounds: %d, seconds per measurement: %d, path MTU: %d (%s)"
                 .formatted(
-                        result.plan().rounds(), result.plan().seconds(), result.hosts().pathMtu());
+                        result.plan().rounds(),
+                        result.plan().seconds(),
+                        result.hosts().pathMtu(),
+                        result.hosts().measuredMtu() > 0 ? "measured" : "assumed");
     }
 
     static String path(PathResult path) {
@@ -86,15 +105,19 @@ final class Summaries {
                         path.flags().isEmpty() ? "" : ": " + String.join(" ", path.flags()));
     }
 
-    static String verdict(TuningResult tuning) {
+    static String tuningOutcome(HostsResult result) {
+        TuningResult tuning = result.tuning();
+        if (result.incomplete() != null) {
+            return "The search ended early, so no gain is confirmed.";
+        }
         if (!tuning.lines().isEmpty()) {
             return "Confirmed in fresh rounds: a gain of %s in %s. Add to /etc/weave/weaved.conf on"
-                            .formatted(ratio(tuning.confirmation()), tuning.goal())
+                            .formatted(ratio(tuning.confirmation()), tuning.goal().quantity())
                     + " both hosts:";
         }
         String reason =
                 tuning.confirmation() == null
-                        ? "no candidate shows a gain in " + tuning.goal()
+                        ? "no candidate shows a gain in " + tuning.goal().quantity()
                         : "fresh rounds did not confirm the best candidate, with "
                                 + ratio(tuning.confirmation());
         boolean isNoisy =
@@ -130,6 +153,13 @@ final class Summaries {
         rows.put("version", host.version());
         rows.put("kernel", host.environment().kernel());
         rows.put("CPUs", host.environment().cores() + " x " + host.environment().cpu());
+        rows.put(
+                "--cpus",
+                host.trafficCpus().isEmpty()
+                        ? "any"
+                        : host.trafficCpus().stream()
+                                .map(String::valueOf)
+                                .collect(Collectors.joining(",")));
         rows.put("NUMA nodes", machine.path("numaNodes").asText());
         rows.put("isolated CPUs", join(machine.path("isolated"), "none"));
         rows.put("governor", host.environment().governor());

@@ -65,6 +65,19 @@ class ReadersTest {
     }
 
     @Test
+    void shouldSumTheAllowancesBetweenHostsWhenEnaCountsThem() {
+        String statistics =
+                """
+                     bw_in_allowance_exceeded: 1
+                     bw_out_allowance_exceeded: 2
+                     pps_allowance_exceeded: 4
+                     linklocal_allowance_exceeded: 8
+                     conntrack_allowance_available: 16
+                """;
+        assertEquals(7, CounterReader.allowanceExceeded(statistics));
+    }
+
+    @Test
     void shouldGiveContainersDistinctAddressesOutsideTheRangeWhenAnyIsConfigured() {
         byte[] secret = new byte[32];
         Arrays.fill(secret, (byte) -1);
