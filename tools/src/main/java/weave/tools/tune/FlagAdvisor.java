@@ -33,7 +33,12 @@ final class FlagAdvisor {
 
     /** There is at least one route and one NIC. */
     static List<Advice> advise(
-            Machine machine, List<Route> routes, List<Nic> nics, DaemonFacts daemon) {
+            HostAccess host,
+            Machine machine,
+            List<Route> routes,
+            List<PathMtu> pathMtus,
+            List<Nic> nics,
+            DaemonFacts daemon) {
         FlagAdvisor advisor = new FlagAdvisor(machine, routes, nics, daemon);
         advisor.overlayMtu();
         advisor.jumboFrames();

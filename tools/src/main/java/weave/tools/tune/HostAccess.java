@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -28,9 +29,14 @@ import weave.tools.support.TerminalText;
  *
  * @param root the directory that holds {@code sys}, {@code proc}, {@code etc} and {@code run}
  * @param zeroCopy whether the interface with an index has AF_XDP zero copy, if that is known
+ * @param probe measures the path MTU along a route
  */
 public record HostAccess(
-        Path root, Programs programs, Uplinks uplinks, IntFunction<Optional<Boolean>> zeroCopy) {
+        Path root,
+        Programs programs,
+        Uplinks uplinks,
+        IntFunction<Optional<Boolean>> zeroCopy,
+        Function<Route, PathMtu> probe) {
     /** Runs programs to their end. */
     public interface Programs {
         /**
@@ -61,7 +67,11 @@ public record HostAccess(
 
     public static HostAccess local() {
         return new HostAccess(
-                Path.of("/"), HostAccess::execute, new KernelUplinks(), XdpFeatures::hasZeroCopy);
+                Path.of("/"),
+                HostAccess::execute,
+                new KernelUplinks(),
+                XdpFeatures::hasZeroCopy,
+                route -> PathMtu.probed(route, 0));
     }
 
     private static String execute(List<String> command) throws IOException {

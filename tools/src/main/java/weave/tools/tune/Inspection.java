@@ -12,11 +12,13 @@ import weave.tools.support.HostException;
  * A host's facts and the advice that follows from them; the JSON of {@code weave tune}.
  *
  * @param routes to the peers; without any, the default routes
+ * @param pathMtus what the paths to the peers were measured to carry
  * @param nics the NICs below the routes' interfaces
  */
 public record Inspection(
         Machine machine,
         List<Route> routes,
+        List<PathMtu> pathMtus,
         List<Nic> nics,
         DaemonFacts daemon,
         List<Advice> advice,
@@ -43,10 +45,13 @@ public record Inspection(
             advice.addAll(NicAdvisor.advise(host, nic, CpuPlan.of(machine, nic, daemon)));
         }
         advice.addAll(MachineAdvisor.advise(host, machine, nics, daemon));
-        advice.addAll(FlagAdvisor.advise(machine, routes, nics, daemon));
+        List<PathMtu> pathMtus = PathMtu.of(host, routes, daemon);
+        advice.addAll(FlagAdvisor.advise(host, machine, routes, pathMtus, nics, daemon));
         Managers managers = Managers.read(host);
         advice.replaceAll(one -> obstacle(one, managers, daemon).map(one::blockedBy).orElse(one));
-        return new Inspection(machine, routes, nics, daemon, advice, notes(host, managers));
+        List<String> notes = notes(host, managers);
+        notes.addAll(PathMtu.notes(pathMtus));
+        return new Inspection(machine, routes, pathMtus, nics, daemon, advice, notes);
     }
 
     private static List<Route> routes(
@@ -122,7 +127,7 @@ public record Inspection(
     /** This inspection with the advice on some topics only. */
     public Inspection only(Set<Topic> topics) {
         List<Advice> chosen = advice.stream().filter(one -> topics.contains(one.topic())).toList();
-        return new Inspection(machine, routes, nics, daemon, chosen, notes);
+        return new Inspection(machine, routes, pathMtus, nics, daemon, chosen, notes);
     }
 
     /** The changes that {@code --apply} makes. */

@@ -3,6 +3,7 @@ package weave.tools.tune;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -48,8 +49,8 @@ public record Setting(Kind kind, String device, String key) {
     Optional<String> read(HostAccess host) {
         String value =
                 switch (kind) {
-                    case CHANNELS -> size(host.query("ethtool", "-l", device), "Combined");
-                    case RING -> size(host.query("ethtool", "-g", device), isRx() ? "RX" : "TX");
+                    case CHANNELS -> size(host.query("ethtool", "-l", device), row());
+                    case RING -> size(host.query("ethtool", "-g", device), row());
                     case FEATURE -> feature(host);
                     case RSS -> {
                         String output = host.query("ethtool", "-n", device, "rx-flow-hash", key);
@@ -61,8 +62,9 @@ public record Setting(Kind kind, String device, String key) {
         return Optional.of(value).filter(text -> !text.isEmpty());
     }
 
-    private boolean isRx() {
-        return key.equals("rx");
+    /** The row of {@code ethtool -l} or {@code -g} for the key. */
+    private String row() {
+        return key.equals("combined") ? "Combined" : key.toUpperCase(Locale.ROOT);
     }
 
     private static String size(String output, String row) {

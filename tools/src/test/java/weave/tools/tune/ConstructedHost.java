@@ -37,7 +37,13 @@ final class ConstructedHost implements HostAccess.Uplinks {
     private UplinkPath path;
 
     ConstructedHost(Path root, int queues) {
-        access = new HostAccess(root, this::run, this, _ -> Optional.of(true));
+        access =
+                new HostAccess(
+                        root,
+                        this::run,
+                        this,
+                        _ -> Optional.of(true),
+                        route -> PathMtu.probed(route, route.mtu()));
         write(CPU + "online", "0-63");
         for (int cpu = 0; cpu < 64; cpu++) {
             write(
