@@ -36,6 +36,12 @@ public record Advice(
         return new Advice(topic, finding, reason, List.of(), List.of(flags), List.of(), false, "");
     }
 
+    /** Advice that only the operator follows. */
+    static Advice manual(Topic topic, String finding, String reason, String... commands) {
+        return new Advice(
+                topic, finding, reason, List.of(commands), List.of(), List.of(), false, "");
+    }
+
     Advice blockedBy(String why) {
         return new Advice(topic, finding, reason, commands, flags, List.of(), resetsLink, why);
     }

@@ -1,25 +1,25 @@
 package weave.tools.tune;
 
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import weave.kernel.link.Link;
 import weave.tools.support.HostException;
 
 /**
  * A host's facts and the advice that follows from them; the JSON of {@code weave tune}.
  *
- * @param routes to the peers; without any, the default routes
+ * @param routes each next hop to the peers; without any, the default routes
  * @param pathMtus what the paths to the peers were measured to carry
  * @param nics the NICs below the routes' interfaces
+ * @param devices the software devices from those interfaces down to the NICs, lowest first
  */
 public record Inspection(
         Machine machine,
         List<Route> routes,
         List<PathMtu> pathMtus,
         List<Nic> nics,
+        List<SoftwareDevice> devices,
         DaemonFacts daemon,
         List<Advice> advice,
         List<String> notes) {
@@ -37,13 +37,11 @@ public record Inspection(
             HostAccess host, DaemonFacts daemon, List<String> peers, Optional<String> device) {
         Machine machine = Machine.read(host);
         List<Route> routes = routes(host, peers.isEmpty() ? daemon.peers() : peers, device);
-        Set<String> names = new LinkedHashSet<>();
-        routes.forEach(route -> names.addAll(nicsBelow(host, route.device())));
-        List<Nic> nics = names.stream().map(name -> Nic.read(host, name)).toList();
-        List<Advice> advice = new ArrayList<>();
-        for (Nic nic : nics) {
-            advice.addAll(NicAdvisor.advise(host, nic, CpuPlan.of(machine, nic, daemon)));
-        }
+        UplinkStack stack = UplinkStack.of(host, routes);
+        List<Nic> nics = stack.nics();
+        List<Advice> advice = new ArrayList<>(BalanceAdvisor.advise(host, routes, stack.devices()));
+        advice.addAll(OffloadAdvisor.advise(host, stack));
+        advice.addAll(hardwareAdvice(host, machine, stack, daemon));
         advice.addAll(MachineAdvisor.advise(host, machine, nics, daemon));
         List<PathMtu> pathMtus = PathMtu.of(host, routes, daemon);
         advice.addAll(FlagAdvisor.advise(host, machine, routes, pathMtus, nics, daemon));
@@ -51,7 +49,29 @@ public record Inspection(
         advice.replaceAll(one -> obstacle(one, managers, daemon).map(one::blockedBy).orElse(one));
         List<String> notes = notes(host, managers);
         notes.addAll(PathMtu.notes(pathMtus));
-        return new Inspection(machine, routes, pathMtus, nics, daemon, advice, notes);
+        return new Inspection(
+                machine, routes, pathMtus, nics, stack.devices(), daemon, advice, notes);
+    }
+
+    private static List<Advice> hardwareAdvice(
+            HostAccess host, Machine machine, UplinkStack stack, DaemonFacts daemon) {
+        List<Integer> dataplane = CpuPlan.of(machine, stack.nics().getFirst(), daemon).dataplane();
+        InterruptAdvisor interrupts = new InterruptAdvisor(host, machine, stack);
+        List<Advice> advice = new ArrayList<>();
+        for (Nic nic : stack.nics()) {
+            // The queues of a paravirtual NIC are idle while it has a virtual function.
+            if (nic.hardware() && nic.lower().isEmpty()) {
+                CpuPlan plan = CpuPlan.around(machine, nic, dataplane);
+                List<Advice> own = NicAdvisor.advise(host, nic, plan, daemon);
+                boolean getsNewQueues =
+                        own.stream()
+                                .anyMatch(one -> one.topic() == Topic.QUEUES && one.resetsLink());
+                advice.addAll(own);
+                advice.addAll(interrupts.advise(nic, plan, getsNewQueues));
+                advice.addAll(Allowance.advise(nic));
+            }
+        }
+        return advice;
     }
 
     private static List<Route> routes(
@@ -92,13 +112,6 @@ public record Inspection(
         return up.getFirst();
     }
 
-    /** The hardware below a VLAN, bond or bridge; the interface itself if there is none. */
-    private static List<String> nicsBelow(HostAccess host, String name) {
-        List<Link> below =
-                host.uplinks().nics(name, link -> host.exists(Nic.folder(link.name()) + "device"));
-        return below.isEmpty() ? List.of(name) : below.stream().map(Link::name).toList();
-    }
-
     private static Optional<String> obstacle(Advice advice, Managers managers, DaemonFacts daemon) {
         if (advice.resetsLink() && daemon.datapath().equals("xdp")) {
             return Optional.of("weaved has AF_XDP sockets on this NIC: stop it first");
@@ -127,7 +140,7 @@ public record Inspection(
     /** This inspection with the advice on some topics only. */
     public Inspection only(Set<Topic> topics) {
         List<Advice> chosen = advice.stream().filter(one -> topics.contains(one.topic())).toList();
-        return new Inspection(machine, routes, pathMtus, nics, daemon, chosen, notes);
+        return new Inspection(machine, routes, pathMtus, nics, devices, daemon, chosen, notes);
     }
 
     /** The changes that {@code --apply} makes. */

@@ -1,23 +1,21 @@
 package weave.tools.tune;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * An MSI interrupt of a NIC. Its name survives a reboot or a change of the queues; its number may
  * not.
  *
  * @param cpus those that receive it
+ * @param managed whether the kernel manages its affinity, and refuses to change it
  */
-public record Interrupt(int number, String name, List<Integer> cpus) {
-    /** Matches eth0-TxRx-3, eth0-rx-3, mlx5_comp3@pci:…, virtio1-input.3 and the like. */
-    private static final Pattern RECEIVE_QUEUE =
-            Pattern.compile("(?i)(?:rx|comp|input|fp|ntfy-blk|mana_q)[-._]?([0-9]{1,4})(?:@.*)?$");
-
+public record Interrupt(int number, String name, List<Integer> cpus, boolean managed) {
     static List<Interrupt> of(HostAccess host, String nic) {
         String device = Nic.folder(nic) + "device/";
         Set<String> numbers = new HashSet<>(host.list(device + "msi_irqs", "[0-9]{1,9}"));
@@ -29,27 +27,41 @@ public record Interrupt(int number, String name, List<Integer> cpus) {
             String number = line.substring(0, Math.max(0, line.indexOf(':'))).strip();
             if (numbers.contains(number)) {
                 String name = line.strip().substring(line.strip().lastIndexOf(' ') + 1);
-                found.add(new Interrupt(Integer.parseInt(number), name, cpus(host, number)));
+                found.add(
+                        new Interrupt(
+                                Integer.parseInt(number),
+                                name,
+                                cpus(host, number, line.contains(" IR-")),
+                                isManaged(host, number)));
             }
         }
         return found;
     }
 
-    private static List<Integer> cpus(HostAccess host, String number) {
-        String folder = "/proc/irq/" + number + "/";
-        List<Integer> effective = CpuList.parse(host.read(folder + "effective_affinity_list"));
-        return effective.isEmpty()
-                ? CpuList.parse(host.read(folder + "smp_affinity_list"))
-                : effective;
+    /** Without remapping hardware, as in most guests, an interrupt moves when it next fires. */
+    private static List<Integer> cpus(HostAccess host, String number, boolean isRemapped) {
+        List<Integer> requested = CpuList.parse(host.read(affinityFile(number)));
+        List<Integer> effective =
+                CpuList.parse(host.read("/proc/irq/" + number + "/effective_affinity_list"));
+        boolean isMoving = !isRemapped && !requested.containsAll(effective);
+        return effective.isEmpty() || isMoving ? requested : effective;
     }
 
-    /** Whether it belongs to one of the first receive queues; virtio-net also lists unused ones. */
-    boolean receives(int queues) {
-        Matcher queue = RECEIVE_QUEUE.matcher(name);
-        return queue.find() && Integer.parseInt(queue.group(1)) < queues;
+    /** Older kernels show a writable file, and refuse the write. */
+    private static boolean isManaged(HostAccess host, String number) {
+        try {
+            return !Files.getPosixFilePermissions(host.path(affinityFile(number)))
+                    .contains(PosixFilePermission.OWNER_WRITE);
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     String affinityFile() {
+        return affinityFile(Integer.toString(number));
+    }
+
+    private static String affinityFile(String number) {
         return "/proc/irq/" + number + "/smp_affinity_list";
     }
 }

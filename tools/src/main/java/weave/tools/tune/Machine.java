@@ -4,11 +4,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A host's CPUs, memory and network sysctls.
  *
  * @param cores the first hardware thread of each online core
+ * @param isolated by {@code isolcpus} or an isolated cpuset partition
+ * @param nohzFull the CPUs that run without the scheduler's tick
  * @param governors by cpufreq policy, of those that offer the governor {@code performance}
  * @param backlogDrops packets that the kernel has dropped from a full per-CPU input queue
  */
@@ -17,6 +20,7 @@ public record Machine(
         List<Integer> cpus,
         List<Integer> cores,
         List<Integer> isolated,
+        List<Integer> nohzFull,
         int numaNodes,
         Map<String, String> governors,
         Map<String, String> sysctls,
@@ -41,7 +45,8 @@ public record Machine(
                 host.read("/proc/sys/kernel/osrelease"),
                 cpus,
                 cores(host, cpus),
-                CpuList.parse(host.read(CPU + "isolated")),
+                isolated(host),
+                CpuList.parse(host.read(CPU + "nohz_full")),
                 Math.max(1, host.list("/sys/devices/system/node", "node[0-9]+").size()),
                 governors(host),
                 sysctls,
@@ -52,12 +57,33 @@ public record Machine(
     private static List<Integer> cores(HostAccess host, List<Integer> cpus) {
         List<Integer> cores = new ArrayList<>();
         for (int cpu : cpus) {
-            String siblings = host.read(CPU + "cpu" + cpu + "/topology/thread_siblings_list");
-            if (CpuList.parse(siblings).stream().noneMatch(cores::contains)) {
+            if (siblings(host, cpu).stream().noneMatch(cores::contains)) {
                 cores.add(cpu);
             }
         }
         return List.copyOf(cores);
+    }
+
+    private static List<Integer> siblings(HostAccess host, int cpu) {
+        return CpuList.parse(host.read(CPU + "cpu" + cpu + "/topology/thread_siblings_list"));
+    }
+
+    /** The first hardware thread of a CPU's core. */
+    static int core(HostAccess host, int cpu) {
+        return siblings(host, cpu).stream().findFirst().orElse(cpu);
+    }
+
+    private static List<Integer> isolated(HostAccess host) {
+        return Stream.of(CPU + "isolated", "/sys/fs/cgroup/cpuset.cpus.isolated")
+                .flatMap(file -> CpuList.parse(host.read(file)).stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Whether the operator keeps the kernel's work off this CPU. */
+    boolean isReserved(int cpu) {
+        return isolated.contains(cpu) || nohzFull.contains(cpu);
     }
 
     private static Map<String, String> governors(HostAccess host) {

@@ -2,11 +2,10 @@ package weave.tools.tune;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import weave.tools.support.Plural;
 import weave.tools.tune.Setting.Kind;
 
-/** Derives advice on one NIC: offloads, queues, RSS, rings and interrupts. */
+/** Derives advice on one NIC: queues, RSS and rings. */
 final class NicAdvisor {
     /** More queues than lanes spread one neighbour's traffic no further. */
     private static final int QUEUES_MAX = 16;
@@ -17,26 +16,27 @@ final class NicAdvisor {
     private static final int RING_AFTER_DROPS = 4096;
     private static final int RPS_CORES_MIN = 4;
 
+    /** These drivers refuse an XDP program while more than half of their queues are in use. */
+    private static final List<String> HALVED_BY_XDP = List.of("ena", "gve");
+
     private final HostAccess host;
     private final Nic nic;
     private final CpuPlan plan;
+    private final boolean isHalved;
     private final List<Advice> advice = new ArrayList<>();
 
-    private NicAdvisor(HostAccess host, Nic nic, CpuPlan plan) {
+    private NicAdvisor(HostAccess host, Nic nic, CpuPlan plan, DaemonFacts daemon) {
         this.host = host;
         this.nic = nic;
         this.plan = plan;
+        isHalved = daemon.datapath().equals("xdp") && HALVED_BY_XDP.contains(nic.driver());
     }
 
-    static List<Advice> advise(HostAccess host, Nic nic, CpuPlan plan) {
-        NicAdvisor advisor = new NicAdvisor(host, nic, plan);
-        advisor.offloads();
-        if (nic.hardware()) {
-            advisor.queues();
-            advisor.rss();
-            advisor.rings();
-            advisor.interrupts();
-        }
+    static List<Advice> advise(HostAccess host, Nic nic, CpuPlan plan, DaemonFacts daemon) {
+        NicAdvisor advisor = new NicAdvisor(host, nic, plan, daemon);
+        advisor.queues();
+        advisor.rss();
+        advisor.rings();
         return advisor.advice;
     }
 
@@ -50,37 +50,53 @@ final class NicAdvisor {
         return new Change(new Setting(kind, nic.name(), key), value.toString());
     }
 
-    private void offloads() {
-        List<String> off =
-                nic.offloads().entrySet().stream()
-                        .filter(feature -> feature.getValue().equals("off"))
-                        .map(Map.Entry::getKey)
-                        // A veth passes GSO packets on whole, so GRO is off there by default.
-                        .filter(name -> nic.hardware() || !name.equals("rx-gro"))
-                        .toList();
-        add(
-                Topic.OFFLOADS,
-                "has offloads switched off: " + String.join(", ", off),
-                "the CPU then segments, checksums or receives every packet separately",
-                off.stream().map(name -> change(Kind.FEATURE, name, "on")).toList());
+    private int wanted(Nic.Size queues) {
+        int max = isHalved ? queues.max() / 2 : queues.max();
+        return Math.min(max, Math.min(QUEUES_MAX, plan.interrupts().size()));
     }
 
-    private int wantedQueues() {
-        return Math.min(nic.queues().max(), Math.min(QUEUES_MAX, plan.interrupts().size()));
+    private List<Change> channels() {
+        Nic.Channels channels = nic.channels();
+        List<Change> changes = new ArrayList<>();
+        if (nic.queues().current() < wanted(nic.queues())) {
+            // Receive-only channels beside the combined ones count towards the limit.
+            changes.add(
+                    channels.areSeparate()
+                            ? change(Kind.CHANNELS, "rx", wanted(nic.queues()))
+                            : change(
+                                    Kind.CHANNELS,
+                                    "combined",
+                                    wanted(nic.queues()) - channels.rx().current()));
+        }
+        if (channels.areSeparate() && channels.tx().current() < wanted(channels.tx())) {
+            changes.add(change(Kind.CHANNELS, "tx", wanted(channels.tx())));
+        }
+        return changes;
+    }
+
+    private String queuesInUse() {
+        Nic.Size rx = nic.queues();
+        Nic.Size tx = nic.channels().tx();
+        return nic.channels().areSeparate()
+                ? "uses %d of %d receive and %d of %d transmit queues"
+                        .formatted(rx.current(), rx.max(), tx.current(), tx.max())
+                : "uses %d of %d queues".formatted(rx.current(), rx.max());
     }
 
     private void queues() {
-        int current = nic.queues().current();
-        if (current < wantedQueues()) {
+        List<Change> channels = channels();
+        if (!channels.isEmpty()) {
             add(
                     Topic.QUEUES,
-                    "uses %d of %d queues".formatted(current, nic.queues().max()),
-                    "one CPU serves each queue, so more queues receive more flows in parallel",
-                    List.of(change(Kind.CHANNELS, "combined", wantedQueues())));
+                    queuesInUse(),
+                    "one CPU serves each queue, so more queues carry more flows in parallel",
+                    channels);
             if (nic.customRss()) {
                 advice.add(advice.removeLast().blockedBy("it may reset your RSS table"));
             }
-        } else if (current == 1
+        }
+        if (nic.queues().current() == 1
+                && wanted(nic.queues()) < 2
                 && plan.interrupts().size() >= RPS_CORES_MIN
                 && nic.rpsCpus().matches("[0,]+")) {
             Setting rps = Setting.file(nic.name(), Nic.rpsFile(nic.name()));
@@ -93,7 +109,7 @@ final class NicAdvisor {
     }
 
     private void rss() {
-        if (Math.max(nic.queues().current(), wantedQueues()) < 2) {
+        if (Math.max(nic.queues().current(), wanted(nic.queues())) < 2) {
             return;
         }
         add(
@@ -123,36 +139,5 @@ final class NicAdvisor {
                             + " bursts",
                     List.of(change(Kind.RING, "rx", rx)));
         }
-    }
-
-    private void interrupts() {
-        List<Interrupt> interrupts = nic.interrupts();
-        List<Integer> cores = plan.interrupts();
-        // Without remapping hardware, an interrupt goes to the first CPU of its set.
-        List<Integer> used =
-                interrupts.stream()
-                        .flatMap(irq -> irq.cpus().stream().limit(1))
-                        .distinct()
-                        .sorted()
-                        .toList();
-        String fault;
-        if (!nic.localCpus().isEmpty() && !nic.localCpus().containsAll(used)) {
-            fault = "outside its NUMA node " + nic.numaNode();
-        } else if (used.stream().anyMatch(plan.dataplane()::contains)) {
-            fault = "which the dataplane threads should have";
-        } else if (!used.isEmpty() && used.size() < Math.min(interrupts.size(), cores.size())) {
-            fault = "although it has " + interrupts.size() + " queues";
-        } else {
-            return;
-        }
-        List<Change> changes = new ArrayList<>();
-        for (int i = 0; i < interrupts.size(); i++) {
-            changes.add(change(Kind.IRQ, interrupts.get(i).name(), cores.get(i % cores.size())));
-        }
-        add(
-                Topic.IRQ,
-                "sends its interrupts to CPU " + CpuList.format(used) + ", " + fault,
-                "each queue needs a core of its own, near the NIC's memory",
-                changes);
     }
 }

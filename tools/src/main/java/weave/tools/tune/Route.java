@@ -2,22 +2,25 @@ package weave.tools.tune;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import weave.gossip.mesh.AddressText;
 import weave.kernel.uplink.UplinkPath;
 
 /**
- * The route to a peer, or a default route.
+ * One next hop of the route to a peer, or of a default route.
  *
  * @param peer its IP address; empty for a default route
  * @param gateway empty if the peer is on the same link
  * @param mtu the path MTU as far as the kernel knows it
  */
 public record Route(String peer, String device, String gateway, int mtu) {
-    /** The kernel's choice, even if there are several next hops. */
-    static Optional<Route> to(HostAccess host, String peer) {
-        return Optional.ofNullable(AddressText.literal(peer))
-                .flatMap(address -> host.uplinks().paths(address).stream().findFirst())
-                .flatMap(path -> of(peer, path));
+    /** One for each next hop, the kernel's choice first. */
+    static List<Route> to(HostAccess host, String peer) {
+        return Stream.ofNullable(AddressText.literal(peer))
+                .flatMap(address -> host.uplinks().paths(address).stream())
+                .flatMap(path -> of(peer, path).stream())
+                .distinct()
+                .toList();
     }
 
     static List<Route> defaults(HostAccess host) {

@@ -14,7 +14,9 @@ public enum Topic {
     BUFFERS,
     HUGE_PAGES,
     MTU,
-    FLAGS;
+    FLAGS,
+    BALANCE,
+    ALLOWANCES;
 
     @JsonValue
     @Override

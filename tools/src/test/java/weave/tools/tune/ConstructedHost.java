@@ -34,7 +34,13 @@ final class ConstructedHost implements HostAccess.Uplinks {
     /** The first is {@code eth0}. */
     final List<Link> links = new ArrayList<>(List.of(link(2, "eth0", "", 0, 0)));
 
-    private UplinkPath path;
+    /** Runs the commands that have no entry in {@link #outputs}. */
+    HostAccess.Programs programs =
+            _ -> {
+                throw new IOException("Operation not supported");
+            };
+
+    private final List<UplinkPath> paths = new ArrayList<>();
 
     ConstructedHost(Path root, int queues) {
         access =
@@ -82,12 +88,21 @@ final class ConstructedHost implements HostAccess.Uplinks {
 
     /** Routes every peer by a link; an MTU of 0 is the link's. */
     void route(Link link, int mtu) {
-        path = new UplinkPath(link, Optional.empty(), Optional.empty(), mtu, /* isPlain= */ true);
+        paths.clear();
+        paths.add(path(link, mtu));
+    }
+
+    void addNextHop(Link link) {
+        paths.add(path(link, 0));
+    }
+
+    private static UplinkPath path(Link link, int mtu) {
+        return new UplinkPath(link, Optional.empty(), Optional.empty(), mtu, /* isPlain= */ true);
     }
 
     @Override
     public List<UplinkPath> paths(InetAddress peer) {
-        return List.of(path);
+        return List.copyOf(paths);
     }
 
     @Override
@@ -112,10 +127,7 @@ final class ConstructedHost implements HostAccess.Uplinks {
 
     private String run(List<String> command) throws IOException {
         String output = outputs.get(String.join(" ", command));
-        if (output == null) {
-            throw new IOException("Operation not supported");
-        }
-        return output;
+        return output == null ? programs.run(command) : output;
     }
 
     void write(String file, String text) {

@@ -66,6 +66,30 @@ class InspectionTest {
     }
 
     @Test
+    void shouldNotRepeatTheAdviceWhenAnIdleQueuesInterruptHasYetToMove() {
+        ConstructedHost host = new ConstructedHost(root, 1);
+        host.write("/proc/irq/100/smp_affinity_list", "16");
+        host.write("/proc/irq/100/effective_affinity_list", "0");
+        assertEquals(pinned(16, 1, 16), advice(host.inspect(KERNEL), Topic.IRQ));
+
+        host.write("/proc/interrupts", " 100:  0  0  PCI-MSI 1-edge  virtio0-input.0");
+
+        assertEquals(List.of(), advice(host.inspect(KERNEL), Topic.IRQ));
+    }
+
+    @Test
+    void shouldCountReceiveOnlyChannelsWhenTheyLieBesideCombinedOnes() {
+        ConstructedHost host = new ConstructedHost(root, 6);
+        host.outputs.put(
+                "ethtool -l eth0",
+                "RX:\t64\nCombined:\t64\nCurrent hardware settings:\nRX:\t2\nCombined:\t4\n");
+        Inspection inspection = host.inspect(KERNEL);
+
+        assertEquals(List.of("ethtool -L eth0 combined 14"), advice(inspection, Topic.QUEUES));
+        assertEquals(pinned(16, 6, 16), advice(inspection, Topic.IRQ));
+    }
+
+    @Test
     void shouldKeepInterruptsOffTheDataplanesCoresWhenTrafficIsInUserSpace() {
         ConstructedHost host = new ConstructedHost(root, 4);
         host.channels(4, 63);
