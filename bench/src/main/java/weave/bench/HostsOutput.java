@@ -1,6 +1,8 @@
 package weave.bench;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import weave.bench.hosts.HostsBenchmark;
@@ -63,7 +65,10 @@ final class HostsOutput {
             return;
         }
         isWritten = true;
-        HostsText.print(result, runner.text());
+        // In one piece, because the clean-up may report its progress meanwhile.
+        StringWriter text = new StringWriter();
+        HostsText.print(result, new PrintWriter(text));
+        runner.text().print(text);
         runner.end(environment, result);
         try {
             if (html != null) {

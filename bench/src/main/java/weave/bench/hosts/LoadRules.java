@@ -4,7 +4,6 @@ import static weave.bench.hosts.Diagnosis.text;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import weave.bench.hosts.Bottleneck.Kind;
 import weave.bench.hosts.PathResult.Evidence;
@@ -158,30 +157,35 @@ final class LoadRules {
     }
 
     private boolean isAtLinkSpeed() {
-        End slower = speed(sender.host) <= speed(receiver.host) ? sender : receiver;
-        long megabits = speed(slower.host);
+        End slower = speed(sender).limit(rate) <= speed(receiver).limit(rate) ? sender : receiver;
+        UplinkSpeed speed = speed(slower);
+        long megabits = speed.limit(rate);
         // A virtual NIC may carry more than its nominal speed.
-        if (megabits > 0 && rate * 1e3 >= megabits * FULL && rate * 1e3 <= megabits) {
-            boolean hasIdleMembers = megabits < totalSpeed(slower.host);
-            if (hasIdleMembers && scaling.risesAbove(streams)) {
-                addFlowLimit(
-                        "a flow uses one NIC of " + megabits + " Mbit/s:",
-                        "",
-                        "use several streams");
-                return true;
-            }
+        if (megabits == 0 || rate * 1e3 < megabits * FULL || rate * 1e3 > megabits) {
+            return false;
+        }
+        boolean hasIdleNics = megabits < speed.total();
+        if (hasIdleNics
+                && scaling.fastestAbove(streams)
+                        .filter(many -> many.getValue() * 1e3 > megabits)
+                        .isPresent()) {
+            addFlowLimit("a flow uses one NIC of " + megabits + " Mbit/s:", "", "use more streams");
+        } else {
             diagnosis.add(
                     Kind.LINK,
                     text("%s carried %.2f Gbit/s on a link of %d Mbit/s", probe, rate, megabits),
-                    hasIdleMembers
+                    hasIdleNics
                             ? "that is one of the "
                                     + slower.role
-                                    + "'s NICs; use several streams, and see weave tune for the"
-                                    + " hash policy"
+                                    + "'s NICs; use more streams without ESP, and see weave tune"
+                                    + " --only=balance"
                             : "only a faster link helps");
-            return true;
         }
-        return false;
+        return true;
+    }
+
+    private static UplinkSpeed speed(End end) {
+        return UplinkSpeed.of(end.host);
     }
 
     /** An overlay's CPU use does not count here, because its daemon spins between packets. */
@@ -240,20 +244,6 @@ final class LoadRules {
                         ? "the network between the hosts is the limit"
                         : "the network limits either each flow or their sum; --measure=tcp,tcp-max"
                                 + " tells which");
-    }
-
-    /** One flow uses one member of a bond, and several may use all. */
-    private long speed(HostDescription host) {
-        long fastest = speeds(host).max().orElse(0);
-        return rate * 1e3 > fastest ? totalSpeed(host) : fastest;
-    }
-
-    private static long totalSpeed(HostDescription host) {
-        return speeds(host).sum();
-    }
-
-    private static LongStream speeds(HostDescription host) {
-        return host.nics().stream().mapToLong(nic -> Math.max(0, nic.path("megabits").asLong()));
     }
 
     private void flowLimit() {

@@ -22,6 +22,7 @@ class DiagnosisTest {
     private static final Usage IDLE = usage(0.1, 0.3, Map.of());
     private static final Usage BUSY = usage(0.99, 0.3, Map.of());
 
+    private PairFacts hosts = Samples.HOSTS;
     private double linkRate = 15;
     private Usage linkUsage = BUSY;
     private List<Bottleneck> found;
@@ -54,7 +55,7 @@ class DiagnosisTest {
                         path("link", List.of(), null, linkUsage),
                         path("overlay", List.of(daemon, daemon), connection, usage));
         found =
-                Diagnosis.of(Samples.HOSTS, figures, paths).stream()
+                Diagnosis.of(hosts, figures, paths).stream()
                         .filter(bottleneck -> bottleneck.path().equals("overlay"))
                         .toList();
         return found.stream().map(Bottleneck::kind).toList();
@@ -137,13 +138,25 @@ class DiagnosisTest {
 
     @Test
     void shouldNameTheSwitchesWhenThePathIsNarrowerThanTheHostsMtu() {
-        PairFacts hosts = new PairFacts(Samples.HOSTS.client(), Samples.HOSTS.server(), 50, 1450);
+        hosts = new PairFacts(Samples.HOSTS.client(), Samples.HOSTS.server(), 50, 1450);
         PathResult link = new PathResult("link", List.of(), List.of(), null, Map.of(), Map.of());
 
         found = Diagnosis.of(hosts, List.of(), List.of(link));
 
         assertEquals(Kind.MTU, found.getFirst().kind());
         assertRemedy("mtu 1450");
+    }
+
+    @Test
+    void shouldNameTheHashOnlyWhenABondHasAnIdleActiveMember() {
+        hosts = Samples.bonded("802.3ad");
+        assertEquals(List.of(Kind.LINK), diagnose(VXLAN, 9, 9, IDLE));
+        assertRemedy("--only=balance");
+        assertEquals(List.of(Kind.LINK, Kind.FLOW_LIMIT), diagnose(VXLAN, 9, 17.5, IDLE));
+        assertRemedy("only a faster link");
+        hosts = Samples.bonded("active-backup");
+        assertEquals(List.of(Kind.LINK), diagnose(VXLAN, 9, 9, IDLE));
+        assertRemedy("only a faster link");
     }
 
     @Test

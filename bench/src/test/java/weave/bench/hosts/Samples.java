@@ -25,7 +25,34 @@ final class Samples {
         return new PairFacts(host(clientName, "192.0.2.1"), host("two", "192.0.2.2"), 50, 1500);
     }
 
+    /** Two servers, each with two NICs of 10 Gbit/s in a bond. */
+    static PairFacts bonded(String mode) {
+        String inspection =
+                """
+                {"routes": [{"device": "bond0", "gateway": "", "mtu": 1500}],
+                 "devices": [{"name": "bond0", "bondMode": "%s"}],
+                 "nics": [{"name": "eth0", "megabits": 10000}, {"name": "eth1", "megabits": 10000}]}
+                """
+                        .formatted(mode);
+        return new PairFacts(
+                host("one", "192.0.2.1", inspection),
+                host("two", "192.0.2.2", inspection),
+                50,
+                1500);
+    }
+
     private static HostDescription host(String name, String address) {
+        return host(
+                name,
+                address,
+                """
+                {"routes": [{"device": "eth0", "gateway": "", "mtu": 1500}],
+                 "nics": [{"name": "eth0", "hardware": true, "megabits": 25000,
+                   "zeroCopy": "yes", "gsoMax": 65536, "tsoMax": 524280}]}
+                """);
+    }
+
+    private static HostDescription host(String name, String address, String inspection) {
         return new HostDescription(
                 name,
                 address,
@@ -34,12 +61,7 @@ final class Samples {
                 false,
                 new Environment(
                         "now", "Linux", "CPU", 16, "performance", "0 0 0", "JVM", List.of()),
-                Json.parse(
-                        """
-                        {"routes": [{"device": "eth0", "gateway": "", "mtu": 1500}],
-                         "nics": [{"name": "eth0", "hardware": true, "megabits": 25000,
-                           "zeroCopy": "yes", "gsoMax": 65536, "tsoMax": 524280}]}
-                        """),
+                Json.parse(inspection),
                 List.of(),
                 null);
     }

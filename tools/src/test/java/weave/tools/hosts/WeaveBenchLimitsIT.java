@@ -1,9 +1,5 @@
 package weave.tools.hosts;
 
-import weave.testkit.Alone;
-import weave.testkit.Soak;
-import weave.testkit.Await;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,9 +21,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import weave.testkit.Alone;
+import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
 import weave.testkit.Seed;
+import weave.testkit.Soak;
 
 /** Plants limits and unrelated load, and follows the advice of {@code weave-bench hosts}. */
 @Alone

@@ -67,9 +67,21 @@ public record HostDescription(
         return route().path("gateway").asText().isEmpty();
     }
 
-    /** The NICs at or below {@link #device}. */
+    /** The NICs at or below {@link #devices}; of a synthetic NIC, only its virtual function. */
     public List<JsonNode> nics() {
-        return inspection.path("nics").valueStream().toList();
+        return inspection
+                .path("nics")
+                .valueStream()
+                .filter(nic -> nic.path("lower").isEmpty())
+                .toList();
+    }
+
+    /** Whether a bond uses only one of the NICs at a time. */
+    public boolean hasStandbyNics() {
+        return inspection
+                .path("devices")
+                .valueStream()
+                .anyMatch(device -> device.path("bondMode").asText().startsWith("active-backup"));
     }
 
     public boolean allNics(Predicate<JsonNode> condition) {
