@@ -10,6 +10,7 @@ public final class Ipv6Constants {
     public static final int IPV6_PKTINFO = 50;
     public static final int IPV6_RECVTCLASS = 66;
     public static final int IPV6_TCLASS = 67;
+    public static final int IPV6_UNICAST_IF = 76;
     public static final int IPV6_PMTUDISC_DONT = 0;
     public static final int IPV6_PMTUDISC_DO = 2;
     public static final int IPV6_PMTUDISC_PROBE = 3;

@@ -19,10 +19,12 @@ public final class SocketConstants {
     public static final int SOCK_CLOEXEC = 0x80000;
 
     public static final int IPPROTO_IP = 0;
+    public static final int IPPROTO_ICMP = 1;
     public static final int IPPROTO_TCP = 6;
     public static final int IPPROTO_UDP = 17;
     public static final int IPPROTO_IPV6 = 41;
     public static final int IPPROTO_ESP = 50;
+    public static final int IPPROTO_ICMPV6 = 58;
 
     public static final int INADDR_LOOPBACK = 0x7F000001;
 
@@ -33,6 +35,7 @@ public final class SocketConstants {
     public static final int SO_RCVBUF = 8;
     public static final int SO_KEEPALIVE = 9;
     public static final int SO_NO_CHECK = 11;
+    public static final int SO_LINGER = 13;
     public static final int SO_REUSEPORT = 15;
     public static final int SO_PEERCRED = 17;
     public static final int SO_SNDBUFFORCE = 32;
@@ -58,6 +61,7 @@ public final class SocketConstants {
     public static final int IP_RECVERR = 11;
     public static final int IP_RECVTOS = 13;
     public static final int IP_MTU = 14;
+    public static final int IP_UNICAST_IF = 50;
     public static final int IP_PMTUDISC_DONT = 0;
     public static final int IP_PMTUDISC_WANT = 1;
     public static final int IP_PMTUDISC_DO = 2;

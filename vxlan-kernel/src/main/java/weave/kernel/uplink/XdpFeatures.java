@@ -1,6 +1,7 @@
 package weave.kernel.uplink;
 
 import java.util.Optional;
+import java.util.function.Function;
 import weave.kernel.generic.GenericFamily;
 import weave.kernel.generic.GenericSocket;
 import weave.kernel.netlink.AttributeReader;
@@ -19,6 +20,7 @@ public final class XdpFeatures {
     private static final int NETDEV_A_DEV_IFINDEX = 1;
     private static final int NETDEV_A_DEV_XDP_FEATURES = 3;
     private static final long NETDEV_XDP_ACT_XSK_ZEROCOPY = 8;
+    private static final int NETDEV_A_DEV_XDP_ZC_MAX_SEGS = 4;
     private static final int NETDEV_A_DEV_XSK_FEATURES = 6;
     private static final long NETDEV_XSK_FLAGS_TX_CHECKSUM = 2;
 
@@ -29,6 +31,12 @@ public final class XdpFeatures {
         return has(interfaceIndex, NETDEV_A_DEV_XDP_FEATURES, NETDEV_XDP_ACT_XSK_ZEROCOPY);
     }
 
+    /** Whether a zero-copy frame may span several buffers; reported from Linux 6.6. */
+    public static boolean hasMultiBufferZeroCopy(int interfaceIndex) {
+        return read(interfaceIndex, NETDEV_A_DEV_XDP_ZC_MAX_SEGS, AttributeReader::asInt).orElse(1)
+                > 1;
+    }
+
     /** Whether the driver completes checksums of zero-copy frames; reported from Linux 6.8. */
     public static boolean completesChecksums(int interfaceIndex) {
         return has(interfaceIndex, NETDEV_A_DEV_XSK_FEATURES, NETDEV_XSK_FLAGS_TX_CHECKSUM)
@@ -36,16 +44,22 @@ public final class XdpFeatures {
     }
 
     private static Optional<Boolean> has(int interfaceIndex, int attribute, long flag) {
+        return read(interfaceIndex, attribute, AttributeReader::asLong)
+                .map(features -> (features & flag) != 0);
+    }
+
+    private static <T> Optional<T> read(
+            int interfaceIndex, int attribute, Function<AttributeReader, T> value) {
         try (GenericSocket socket = new GenericSocket()) {
             return socket.family("netdev")
-                    .flatMap(family -> features(socket, family, interfaceIndex, attribute))
-                    .map(features -> (features & flag) != 0);
+                    .flatMap(family -> find(socket, family, interfaceIndex, attribute))
+                    .map(value);
         } catch (LinuxException _) {
             return Optional.empty();
         }
     }
 
-    private static Optional<Long> features(
+    private static Optional<AttributeReader> find(
             GenericSocket socket, GenericFamily family, int index, int attribute) {
         RequestWriter request =
                 family.request(NETDEV_CMD_DEV_GET, NETDEV_FAMILY_VERSION, 0)
@@ -54,7 +68,7 @@ public final class XdpFeatures {
             AttributeReader attributes = message.attributes(Genlmsghdr.SIZE);
             while (attributes.next()) {
                 if (attributes.type() == attribute) {
-                    return Optional.of(attributes.asLong());
+                    return Optional.of(attributes);
                 }
             }
         }
