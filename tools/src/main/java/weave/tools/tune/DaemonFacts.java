@@ -5,7 +5,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import weave.core.fastdp.FastMtu;
+import weave.core.sleeve.SleeveLayout;
+import weave.gossip.crypto.AegisFrameCiphers;
+import weave.tools.tune.PathMtu.Source;
 
 /**
  * The running daemon's configuration, from its report.
@@ -15,6 +19,7 @@ import weave.core.fastdp.FastMtu;
  * @param settings the lines of {@code weave status dataplane} about tuning
  * @param peers the IP addresses of the neighbours
  * @param directPossible whether a neighbour could be reached by direct routing, but is not
+ * @param pathMtus what the daemon has measured on the paths to the neighbours
  */
 public record DaemonFacts(
         String datapath,
@@ -23,10 +28,23 @@ public record DaemonFacts(
         int mtu,
         Map<String, String> settings,
         List<String> peers,
-        boolean directPossible) {
+        boolean directPossible,
+        List<PathMtu> pathMtus) {
     /** Without a daemon, advice assumes the default configuration. */
     public static final DaemonFacts ABSENT =
             new DaemonFacts("", false, false, FastMtu.DEFAULT, Map.of(), List.of(), false);
+
+    /** A daemon that has measured no path. */
+    DaemonFacts(
+            String datapath,
+            boolean userSpace,
+            boolean encrypted,
+            int mtu,
+            Map<String, String> settings,
+            List<String> peers,
+            boolean directPossible) {
+        this(datapath, userSpace, encrypted, mtu, settings, peers, directPossible, List.of());
+    }
 
     public static DaemonFacts of(String reportJson, HostAccess host) {
         JsonNode report = IpOutput.all(reportJson);
@@ -42,6 +60,7 @@ public record DaemonFacts(
         boolean isUserSpace = datapath.equals("xdp") || datapath.equals("sleeve");
         boolean isDirectPossible = false;
         List<String> peers = new ArrayList<>();
+        List<PathMtu> pathMtus = new ArrayList<>();
         for (JsonNode connection : router.path("Connections")) {
             if (connection.path("State").asText().equals("established")) {
                 String address = connection.path("Address").asText();
@@ -49,6 +68,7 @@ public record DaemonFacts(
                 JsonNode attributes = connection.path("Attrs");
                 isUserSpace |= attributes.path("name").asText().equals("sleeve");
                 isDirectPossible |= attributes.path("direct").asText().equals("possible");
+                pathMtu(peers.getLast(), attributes).ifPresent(pathMtus::add);
             }
         }
         Map<String, String> settings = new LinkedHashMap<>();
@@ -63,7 +83,38 @@ public record DaemonFacts(
                 mtu > 0 ? (int) mtu : FastMtu.DEFAULT,
                 settings,
                 List.copyOf(peers),
-                isDirectPossible);
+                isDirectPossible,
+                List.copyOf(pathMtus));
+    }
+
+    /**
+     * Adds the headers to a connection's limit. Sleeve probes up to the link's MTU. The fast
+     * datapath probes only up to the containers' MTU, so its path may carry more.
+     */
+    private static Optional<PathMtu> pathMtu(String peer, JsonNode attributes) {
+        int inner = attributes.path("mtu").asInt();
+        if (inner <= 0 || inner >= SleeveLayout.MTU_INITIAL) {
+            return Optional.empty();
+        }
+        boolean isIpv6 = peer.contains(":");
+        boolean isEncrypted = attributes.path("encrypted").asBoolean();
+        String limit = attributes.path("limit").asText();
+        if (!attributes.path("name").asText().equals("sleeve")) {
+            int outer = FastMtu.underlay(inner, isEncrypted, isIpv6);
+            return Optional.of(new PathMtu(peer, "", outer, limit.equals("path"), Source.DAEMON));
+        }
+        if (limit.equals("peer")) {
+            // This is the neighbour's setting, which sleeve may not have probed yet.
+            return Optional.empty();
+        }
+        // The longest tag is that of AEGIS, for which largestMtu leaves room.
+        int overhead =
+                attributes.path("cipher").asText().equals(AegisFrameCiphers.NAME)
+                        ? -SleeveLayout.largestMtu(0, true, isIpv6)
+                        : SleeveLayout.totalOverhead(isEncrypted)
+                                + SleeveLayout.udpOverhead(isIpv6)
+                                - SleeveLayout.UDP_OVERHEAD;
+        return Optional.of(new PathMtu(peer, "", inner + overhead, true, Source.DAEMON));
     }
 
     boolean runs() {

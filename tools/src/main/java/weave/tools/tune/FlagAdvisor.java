@@ -3,35 +3,33 @@ package weave.tools.tune;
 import static weave.core.tuning.Tuning.SOCKET_BUFFER_LENGTH_DEFAULT;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import weave.core.fastdp.FastMtu;
-import weave.core.sleeve.SleeveLayout;
 import weave.core.tuning.Tuning;
 import weave.kernel.uplink.OffloadLimits;
-import weave.tools.support.ShellWord;
 
-/** Derives advice on MTUs and weaved's flags, which only the operator changes. */
+/** Derives advice on weaved's flags, which only the operator changes. */
 final class FlagAdvisor {
-    private static final int JUMBO_MTU = 9000;
-
-    /** A smaller gain is not worth reattaching all containers. */
-    private static final double MTU_GAIN_MIN = 1.04;
-
+    private final HostAccess host;
     private final Machine machine;
     private final List<Route> routes;
     private final List<Nic> nics;
     private final DaemonFacts daemon;
     private final List<Advice> advice = new ArrayList<>();
 
-    private FlagAdvisor(Machine machine, List<Route> routes, List<Nic> nics, DaemonFacts daemon) {
+    private FlagAdvisor(
+            HostAccess host,
+            Machine machine,
+            List<Route> routes,
+            List<Nic> nics,
+            DaemonFacts daemon) {
+        this.host = host;
         this.machine = machine;
         this.routes = routes;
         this.nics = nics;
         this.daemon = daemon;
     }
 
-    /** There is at least one route and one NIC. */
+    /** Begins with the advice on MTUs. There is at least one route and one NIC. */
     static List<Advice> advise(
             HostAccess host,
             Machine machine,
@@ -39,9 +37,8 @@ final class FlagAdvisor {
             List<PathMtu> pathMtus,
             List<Nic> nics,
             DaemonFacts daemon) {
-        FlagAdvisor advisor = new FlagAdvisor(machine, routes, nics, daemon);
-        advisor.overlayMtu();
-        advisor.jumboFrames();
+        FlagAdvisor advisor = new FlagAdvisor(host, machine, routes, nics, daemon);
+        advisor.advice.addAll(MtuAdvisor.advise(host, routes, pathMtus, nics, daemon));
         advisor.directRouting();
         advisor.bigTcp();
         if (daemon.userSpace()) {
@@ -49,61 +46,6 @@ final class FlagAdvisor {
             advisor.threads();
         }
         return advisor.advice;
-    }
-
-    private int largestMtu(Route route) {
-        boolean isIpv6 = route.usesIpv6();
-        if (daemon.datapath().equals("sleeve") || daemon.datapath().equals("xdp")) {
-            return SleeveLayout.largestMtu(route.mtu(), daemon.encrypted(), isIpv6);
-        }
-        // Without a daemon it is unknown whether there will be a password.
-        return FastMtu.largest(route.mtu(), daemon.encrypted() || !daemon.runs(), isIpv6);
-    }
-
-    private void overlayMtu() {
-        Route narrowest =
-                routes.stream().min(Comparator.comparingInt(this::largestMtu)).orElseThrow();
-        int largest = largestMtu(narrowest);
-        String finding =
-                "the path MTU %s is %d, and the overlay's MTU is %d"
-                        .formatted(
-                                narrowest.peer().isEmpty()
-                                        ? "of " + narrowest.device()
-                                        : "to " + narrowest.peer(),
-                                narrowest.mtu(),
-                                daemon.mtu());
-        String steps = ". Set it on every host, then reattach the containers";
-        if (largest < daemon.mtu()) {
-            String reason = "full packets do not fit, so they need sleeve or fragments";
-            advice.add(Advice.flags(Topic.MTU, finding, reason + steps, "--mtu=" + largest));
-        } else if (largest >= daemon.mtu() * MTU_GAIN_MIN) {
-            String reason = "fewer, longer packets cost less, if all paths in the mesh carry them";
-            advice.add(Advice.flags(Topic.MTU, finding, reason + steps, "--mtu=" + largest));
-        }
-    }
-
-    private void jumboFrames() {
-        if (nics.stream().allMatch(nic -> nic.hardware() && nic.mtuMax() >= JUMBO_MTU)
-                && nics.stream().anyMatch(nic -> nic.mtu() < JUMBO_MTU - 100)) {
-            List<String> devices = new ArrayList<>(nics.stream().map(Nic::name).toList());
-            routes.forEach(route -> devices.add(route.device()));
-            advice.add(
-                    new Advice(
-                            Topic.MTU,
-                            nics.getFirst().name() + " supports jumbo frames",
-                            "they need a sixth of the packets, but only if every switch and host"
-                                    + " on the path carries them. Then raise --mtu too",
-                            devices.stream()
-                                    .distinct()
-                                    .map(name ->
-                                            "ip link set dev %s mtu %d"
-                                                    .formatted(ShellWord.of(name), JUMBO_MTU))
-                                    .toList(),
-                            List.of(),
-                            List.of(),
-                            false,
-                            ""));
-        }
     }
 
     private void directRouting() {
@@ -161,7 +103,7 @@ final class FlagAdvisor {
                             "--socket-buffers=" + SOCKET_BUFFER_LENGTH_DEFAULT));
         }
         if (!daemon.datapath().equals("xdp")
-                && nics.stream().allMatch(nic -> nic.zeroCopy().equals(Nic.YES))) {
+                && nics.stream().allMatch(nic -> nic.mtu() <= ZeroCopyLimit.mtu(host, nic))) {
             advice.add(
                     Advice.flags(
                             Topic.FLAGS,

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import weave.kernel.link.Link;
@@ -29,6 +30,7 @@ import weave.tools.support.TerminalText;
  *
  * @param root the directory that holds {@code sys}, {@code proc}, {@code etc} and {@code run}
  * @param zeroCopy whether the interface with an index has AF_XDP zero copy, if that is known
+ * @param multiBuffer whether its zero-copy frames may span several buffers
  * @param probe measures the path MTU along a route
  */
 public record HostAccess(
@@ -36,6 +38,7 @@ public record HostAccess(
         Programs programs,
         Uplinks uplinks,
         IntFunction<Optional<Boolean>> zeroCopy,
+        IntPredicate multiBuffer,
         Function<Route, PathMtu> probe) {
     /** Runs programs to their end. */
     public interface Programs {
@@ -65,13 +68,29 @@ public record HostAccess(
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final int OUTPUT_LENGTH_MAX = 16 << 20;
 
+    /** A host whose drivers keep each zero-copy frame in one buffer. */
+    HostAccess(
+            Path root,
+            Programs programs,
+            Uplinks uplinks,
+            IntFunction<Optional<Boolean>> zeroCopy,
+            Function<Route, PathMtu> probe) {
+        this(root, programs, uplinks, zeroCopy, _ -> false, probe);
+    }
+
     public static HostAccess local() {
         return new HostAccess(
                 Path.of("/"),
                 HostAccess::execute,
                 new KernelUplinks(),
                 XdpFeatures::hasZeroCopy,
-                route -> PathMtu.probed(route, 0));
+                XdpFeatures::hasMultiBufferZeroCopy,
+                PathMtuProbe::measure);
+    }
+
+    /** The same host for an inspection that sends no packets, and so measures no path. */
+    public HostAccess withoutProbes() {
+        return new HostAccess(root, programs, uplinks, zeroCopy, multiBuffer, PathMtu::skipped);
     }
 
     private static String execute(List<String> command) throws IOException {
