@@ -18,11 +18,13 @@ public final class BootUnit {
 
     /**
      * @param peers the addresses that the watchdog probes besides the gateways
+     * @param interfaces those of the changes; version 0.2.0 wrote none
      */
-    public record Saved(List<Change> changes, List<String> peers) {
+    record Saved(List<Change> changes, List<String> peers, List<HardwareIdentity> interfaces) {
         public Saved {
             changes = List.copyOf(changes);
             peers = List.copyOf(peers);
+            interfaces = interfaces == null ? List.of() : List.copyOf(interfaces);
         }
     }
 
@@ -33,12 +35,16 @@ public final class BootUnit {
     }
 
     /** Writes and enables the unit. */
-    public void write(Path weave, Saved saved) {
+    public void write(Path weave, List<Change> changes, List<String> peers) {
         if (!Files.isDirectory(host.path(UNIT).getParent())) {
             throw new HostException(
                     "this host has no systemd: run weave tune --apply --yes from a boot script");
         }
-        TuneJson.write(host.path(VALUES), saved);
+        List<HardwareIdentity> interfaces =
+                Change.devices(changes).stream()
+                        .map(name -> HardwareIdentity.of(host, name))
+                        .toList();
+        TuneJson.write(host.path(VALUES), new Saved(changes, peers, interfaces));
         try {
             AtomicFile.replace(host.path(UNIT), unitText(weave));
             Files.createDirectories(host.path(LINK).getParent());
@@ -71,8 +77,8 @@ public final class BootUnit {
                 .formatted(weave.toString().replace("%", "%%"));
     }
 
-    public Saved read() {
-        return TuneJson.read(host.path(VALUES), Saved.class);
+    public SavedValues read() {
+        return new SavedValues(host, TuneJson.read(host.path(VALUES), Saved.class));
     }
 
     /** Returns whether there was a unit. */

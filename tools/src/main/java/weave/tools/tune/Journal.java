@@ -7,9 +7,10 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import weave.tools.daemon.config.ServiceRecord;
 import weave.tools.support.FileTrouble;
 import weave.tools.support.HostException;
@@ -19,78 +20,79 @@ import weave.tools.support.HostException;
  * An old value is recorded before the setting is written.
  */
 final class Journal {
-    /**
-     * @param original the first value that each setting had
-     * @param watchdog why the watchdog last reverted changes; empty if it has not
-     */
-    record Content(List<Change> original, List<Change> applied, String watchdog) {
-        static final Content EMPTY = new Content(List.of(), List.of(), "");
-
-        Content {
-            original = List.copyOf(original);
-            applied = List.copyOf(applied);
-            watchdog = watchdog == null ? "" : watchdog;
-        }
-    }
-
+    private final HostAccess host;
     private final Path file;
+    private final Consumer<String> notes;
 
-    Journal(HostAccess host) {
+    /**
+     * @param notes receives a line for each interface that an update finds renamed or removed
+     */
+    Journal(HostAccess host, Consumer<String> notes) {
+        this.host = host;
+        this.notes = notes;
         file = host.path("/run/weave/tune@" + ServiceRecord.namespaceOf("self") + ".json");
     }
 
-    Content read() {
-        return Files.exists(file) ? TuneJson.read(file, Content.class) : Content.EMPTY;
+    /** The content, for the interfaces as they are now. */
+    JournalContent read() {
+        return stored().following(host);
     }
 
-    /** Records old values, unless a setting has one already. */
-    void recordOriginal(List<Change> values) {
-        update(content -> {
-            List<Change> all = new ArrayList<>(content.original);
-            all.addAll(without(values, content.original));
-            return new Content(all, content.applied, "");
-        });
+    /** Also true for values of an interface that was removed since the last update. */
+    boolean hasApplied() {
+        return !stored().applied().isEmpty();
     }
 
-    void recordApplied(Change change) {
-        update(content -> {
-            List<Change> all = new ArrayList<>(without(content.applied, List.of(change)));
-            all.add(change);
-            return new Content(content.original, all, content.watchdog);
-        });
+    private JournalContent stored() {
+        return Files.exists(file)
+                ? TuneJson.read(file, JournalContent.class)
+                : JournalContent.EMPTY;
     }
 
-    /** Records that settings have these earlier values again. */
-    void recordRestored(List<Change> values, String watchdog) {
-        update(content -> {
-            List<Change> original = new ArrayList<>(content.original);
-            original.removeAll(values);
-            List<Change> applied = new ArrayList<>(without(content.applied, values));
-            // A value of an earlier --apply is in effect again.
-            values.stream()
-                    .filter(value -> has(original, value) && has(content.applied, value))
-                    .forEach(applied::add);
-            return new Content(original, applied, watchdog);
-        });
+    private void noteInterfaces(JournalContent stored) {
+        Renames renames = stored.renames(host);
+        for (String name : Change.devices(stored.original())) {
+            Optional<String> now = renames.nameOf(name);
+            if (now.isEmpty()) {
+                notes.accept(forgotten(name, stored));
+            } else if (!now.get().equals(name)) {
+                notes.accept(name + " is now called " + now.get() + ".");
+            }
+        }
     }
 
-    private static List<Change> without(List<Change> changes, List<Change> others) {
-        return changes.stream().filter(change -> !has(others, change)).toList();
-    }
-
-    private static boolean has(List<Change> changes, Change wanted) {
-        return changes.stream().anyMatch(change -> change.setting().equals(wanted.setting()));
+    private String forgotten(String name, JournalContent stored) {
+        if (host.exists(Nic.folder(name))) {
+            return "Forgot the values of " + name + ": another interface has that name now.";
+        }
+        if (stored.interfaces().stream().anyMatch(one -> one.name().equals(name))) {
+            return "Forgot the values of " + name + ", which no longer exists.";
+        }
+        // Version 0.2.0 recorded only the name.
+        return stored.original().stream()
+                .filter(old -> old.setting().device().equals(name))
+                .filter(old -> Change.valueOf(stored.applied(), old.setting()).isPresent())
+                .map(old -> old.setting().command(host, old.value()))
+                .collect(
+                        Collectors.joining(
+                                "; ",
+                                "Forgot the values of %s, which was removed or renamed. They were: "
+                                        .formatted(name),
+                                ""));
     }
 
     /** Locked, because the watchdog is another process. */
-    private void update(UnaryOperator<Content> change) {
+    void update(UnaryOperator<JournalContent> change) {
         Path lockFile = file.resolveSibling("tune.lock");
         try {
             Files.createDirectories(file.getParent());
             try (FileChannel lock = FileChannel.open(lockFile, CREATE, WRITE)) {
                 lock.lock();
-                Content next = change.apply(read());
-                if (next.equals(Content.EMPTY)) {
+                JournalContent stored = stored();
+                noteInterfaces(stored);
+                // The second step records the identities of interfaces that the change adds.
+                JournalContent next = change.apply(stored.following(host)).following(host);
+                if (next.equals(JournalContent.EMPTY)) {
                     Files.deleteIfExists(file);
                 } else {
                     TuneJson.write(file, next);

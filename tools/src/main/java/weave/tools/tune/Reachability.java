@@ -6,14 +6,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import weave.tools.support.task.Threads;
 
 /** Tests whether gateways and peers respond. */
 public final class Reachability {
     private static final int TIMEOUT_MILLIS = 1500;
-    private static final int MESH_PORT = 6783;
+    static final int MESH_PORT = 6783;
 
     private Reachability() {}
 
@@ -35,16 +33,7 @@ public final class Reachability {
 
     /** Those of the IP addresses that do not respond. */
     static List<String> silent(List<String> addresses) {
-        List<CompletableFuture<Boolean>> probes =
-                addresses.stream()
-                        .map(address ->
-                                CompletableFuture.supplyAsync(
-                                        () -> responds(address),
-                                        probe -> Threads.startOnPlatform("weave-probe", probe)))
-                        .toList();
-        return addresses.stream()
-                .filter(address -> !probes.get(addresses.indexOf(address)).join())
-                .toList();
+        return Concurrently.filter(addresses, address -> !responds(address));
     }
 
     /** A peer's firewall may drop ICMP, but passes the mesh port. */

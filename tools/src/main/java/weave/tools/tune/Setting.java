@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import weave.tools.support.FileTrouble;
 import weave.tools.support.ShellWord;
 
@@ -129,6 +130,61 @@ public record Setting(Kind kind, String device, String key) {
         return ethtool(value).isEmpty()
                 ? "echo " + ShellWord.of(value) + " > " + ShellWord.of(path(host).orElse(key))
                 : ethtool(value).stream().map(ShellWord::of).collect(Collectors.joining(" "));
+    }
+
+    /** Such as "eth0 tx-tcp-segmentation". */
+    String text() {
+        return switch (kind) {
+            case CHANNELS -> device + " " + key + " channels";
+            case RING -> device + " " + key + " ring";
+            case RSS -> device + " " + key + " hash";
+            case FEATURE, IRQ -> device + " " + key;
+            case SYSCTL, FILE -> key;
+        };
+    }
+
+    /** Whether it names the CPUs of an interrupt or queue, which a driver's restart may reset. */
+    boolean isAffinity() {
+        return kind == Kind.IRQ || isMask();
+    }
+
+    private boolean isMask() {
+        return kind == Kind.FILE && key.endsWith("ps_cpus");
+    }
+
+    /** The kernel pads a mask to the number of CPUs. */
+    boolean isSame(String value, String other) {
+        String padding = "^[0,]+";
+        return isMask()
+                ? value.replaceFirst(padding, "").equals(other.replaceFirst(padding, ""))
+                : value.equals(other);
+    }
+
+    /** Whether it is a size, which is only ever advised to grow. */
+    boolean isCapacity() {
+        return kind == Kind.RING || kind == Kind.SYSCTL || key.endsWith("/nr_hugepages");
+    }
+
+    /**
+     * The same setting after its interface was renamed. Drivers build the names of interrupts from
+     * the interface's, as it was when they last started.
+     */
+    Setting movedTo(HostAccess host, String name, List<String> formerNames) {
+        if (kind == Kind.FILE) {
+            return file(name, key.replace(Nic.folder(device), Nic.folder(name)));
+        }
+        if (kind != Kind.IRQ || formerNames.isEmpty()) {
+            return new Setting(kind, name, key);
+        }
+        List<String> names = Stream.concat(Stream.of(name), formerNames.stream()).toList();
+        List<String> existing = Interrupt.of(host, name).stream().map(Interrupt::name).toList();
+        String present =
+                names.stream()
+                        .flatMap(from -> names.stream().map(to -> key.replace(from, to)))
+                        .filter(existing::contains)
+                        .findFirst()
+                        .orElse(key);
+        return new Setting(kind, name, present);
     }
 
     /** Whether drivers restart the NIC for it. Some do for offloads, such as e1000e and bnxt. */

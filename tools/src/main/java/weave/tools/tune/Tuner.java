@@ -6,9 +6,29 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import weave.tools.support.ShellWord;
 
 /** Applies runtime settings, and restores their old values. */
 public final class Tuner {
+    /** What {@link #revert} has done. */
+    public enum Outcome {
+        RESTORED("The old values are restored."),
+        PARTLY_RESTORED("The other old values are restored."),
+        NOTHING_LEFT("No applied value is in effect any more."),
+        NOTHING_APPLIED("No value was applied.");
+
+        private final String text;
+
+        Outcome(String text) {
+            this.text = text;
+        }
+
+        public String text() {
+            return text;
+        }
+    }
+
     private static final Comparator<Change> ORDER =
             Comparator.comparing(change -> change.setting().kind());
 
@@ -18,11 +38,11 @@ public final class Tuner {
     private final List<String> failures = new ArrayList<>();
 
     /**
-     * @param progress receives each command before it takes effect
+     * @param progress receives each command before it takes effect, and what is left alone
      */
     public Tuner(HostAccess host, Consumer<String> progress) {
         this.host = host;
-        this.journal = new Journal(host);
+        this.journal = new Journal(host, progress);
         this.progress = progress;
     }
 
@@ -33,7 +53,29 @@ public final class Tuner {
 
     /** The values that are in effect because of {@link #apply}. */
     public List<Change> applied() {
-        return journal.read().applied();
+        JournalContent content = journal.read();
+        return content.applied().stream()
+                .filter(change -> present(change).filter(content::isOurs).isPresent())
+                .toList();
+    }
+
+    /** The same as {@link #applied}, but it names those that have been changed since. */
+    public List<Change> appliedToSave() {
+        journal.update(UnaryOperator.identity());
+        List<Change> ours = applied();
+        for (Change change : Change.without(journal.read().applied(), ours)) {
+            present(change).ifPresent(now -> progress.accept(changedSince("Left out", now) + "."));
+        }
+        return ours;
+    }
+
+    private static String changedSince(String verb, Change present) {
+        return "%s %s, which was set to %s after --apply"
+                .formatted(verb, present.setting().text(), ShellWord.of(present.value()));
+    }
+
+    private Optional<Change> present(Change change) {
+        return change.setting().read(host).map(value -> new Change(change.setting(), value));
     }
 
     /** Why the watchdog reverted the last changes; empty if it did not. */
@@ -45,8 +87,14 @@ public final class Tuner {
     public List<Change> pending(List<Change> changes, boolean resetsLink) {
         return changes.stream()
                 .filter(change -> change.setting().mayResetLink(host) == resetsLink)
-                .filter(change -> !change.setting().read(host).equals(Optional.of(change.value())))
+                .filter(change -> !isInEffect(change))
                 .toList();
+    }
+
+    private boolean isInEffect(Change change) {
+        return present(change)
+                .filter(now -> change.setting().isSame(now.value(), change.value()))
+                .isPresent();
     }
 
     /**
@@ -63,6 +111,7 @@ public final class Tuner {
                         .toList();
         restarted.forEach(nic -> settings.addAll(affinities(nic)));
         return settings.stream()
+                .distinct()
                 .flatMap(setting ->
                         setting.read(host).map(value -> new Change(setting, value)).stream())
                 .toList();
@@ -89,33 +138,83 @@ public final class Tuner {
             return;
         }
         List<Change> old = affected(changes);
-        journal.recordOriginal(old);
+        journal.update(content -> content.intending(old, changes));
         for (Change change : changes.stream().sorted(ORDER).toList()) {
             if (old.stream().noneMatch(value -> value.setting().equals(change.setting()))) {
                 failures.add(command(change) + ": this host does not have that setting");
             } else if (write(change)) {
-                journal.recordApplied(change);
+                journal.update(content -> content.withApplied(change));
             }
         }
+        // A restart renames the interrupts of a renamed interface.
+        List<Change> now =
+                journal.read().renames(host).apply(old).stream()
+                        .flatMap(value -> present(value).stream())
+                        .toList();
+        journal.update(content -> content.withObserved(now));
     }
 
-    /** Restores all recorded values. Those that fail stay recorded. */
-    public void revert() {
-        restore(journal.read().original(), "");
+    /**
+     * Restores the recorded values that nobody has changed since. Those that fail stay recorded.
+     */
+    public Outcome revert() {
+        boolean wasApplied = journal.hasApplied();
+        journal.update(UnaryOperator.identity());
+        boolean isAnyOurs = !applied().isEmpty();
+        List<String> kept = restore(journal.read().original(), "");
+        if (!wasApplied) {
+            return Outcome.NOTHING_APPLIED;
+        }
+        if (!isAnyOurs) {
+            return Outcome.NOTHING_LEFT;
+        }
+        return kept.isEmpty() ? Outcome.RESTORED : Outcome.PARTLY_RESTORED;
     }
 
-    void restore(List<Change> values, String watchdogVerdict) {
+    /**
+     * Writes earlier values where the present ones are ours.
+     *
+     * @param verdict the watchdog's, to which those are added that are kept; else empty
+     * @return a line for each value that is kept
+     */
+    List<String> restore(List<Change> values, String verdict) {
+        JournalContent content = journal.read();
+        // This is decided first, because restoring one setting may reset others.
+        List<Change> foreign =
+                values.stream()
+                        .flatMap(old -> present(old).filter(now -> !now.equals(old)).stream())
+                        .filter(now -> !content.isOurs(now))
+                        .toList();
+        List<String> kept = foreign.stream().map(now -> changedSince("Kept", now)).toList();
+        kept.forEach(line -> progress.accept(line + "."));
         List<Change> restored = new ArrayList<>();
         // Within a kind in reverse, because offloads depend on those before them.
-        for (Change old : values.reversed().stream().sorted(ORDER).toList()) {
-            Optional<String> now = old.setting().read(host);
-            // An interrupt or queue that no longer exists has nothing to restore.
-            boolean isGone = now.isEmpty() && old.setting().kind().compareTo(Setting.Kind.IRQ) >= 0;
-            if (isGone || now.equals(Optional.of(old.value())) || write(old)) {
-                restored.add(old);
+        for (Change value : values.reversed().stream().sorted(ORDER).toList()) {
+            Setting setting = value.setting();
+            // Somebody else's value is written only if a restart has just reset it.
+            String wanted = Change.valueOf(foreign, setting).orElse(value.value());
+            List<Change> renamed =
+                    content.renames(host).apply(List.of(new Change(setting, wanted)));
+            if (renamed.stream().allMatch(this::establish)) {
+                restored.add(value);
             }
         }
-        journal.recordRestored(restored, watchdogVerdict);
+        String whole =
+                verdict.isEmpty() || kept.isEmpty()
+                        ? verdict
+                        : verdict + ". " + String.join(". ", kept);
+        journal.update(now -> {
+            Renames renames = content.renames(host);
+            return now.withRestored(renames.apply(restored), renames.apply(foreign), whole);
+        });
+        return kept;
+    }
+
+    private boolean establish(Change change) {
+        Optional<String> now = change.setting().read(host);
+        // An interrupt or queue that no longer exists has nothing to restore.
+        boolean isGone = now.isEmpty() && change.setting().kind().compareTo(Setting.Kind.IRQ) >= 0;
+        return isGone || now.equals(Optional.of(change.value())) || write(change);
     }
 
     private String command(Change change) {

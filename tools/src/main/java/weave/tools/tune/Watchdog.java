@@ -16,13 +16,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import weave.tools.support.HostException;
 
 /**
- * Reverts changes that cut the host off. It is a process in a session of its own, so it survives
- * the end of the command and of its SSH connection. It reads its order as one line, and starts to
- * probe when its input ends.
+ * Reverts changes that cut the host off, or break its full-size traffic. It is a process in a
+ * session of its own, so it survives the end of the command and of its SSH connection. It reads its
+ * order as one line, and starts to probe when its input ends.
  */
 public final class Watchdog {
     public static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -37,8 +38,15 @@ public final class Watchdog {
      * @param restore the values before the changes
      * @param addresses those that must respond
      * @param nics those that must have a carrier
+     * @param bursts those that must pass
+     * @param interfaces those of the values and the carriers, which may be renamed meanwhile
      */
-    record Order(List<Change> restore, List<String> addresses, List<String> nics) {}
+    record Order(
+            List<Change> restore,
+            List<String> addresses,
+            List<String> nics,
+            List<Burst> bursts,
+            List<InterfaceIdentity> interfaces) {}
 
     private Watchdog() {}
 
@@ -47,6 +55,7 @@ public final class Watchdog {
      *
      * @param weave the path of the program {@code weave}
      * @param addresses the gateways and peers that responded before
+     * @param bursts the full-size traffic that passed before
      * @return whether the changes stay
      */
     public static boolean applyGuarded(
@@ -54,20 +63,19 @@ public final class Watchdog {
             HostAccess host,
             Tuner tuner,
             List<Change> changes,
-            List<String> addresses) {
+            List<String> addresses,
+            List<Burst> bursts) {
         List<String> nics =
-                changes.stream()
-                        .map(change -> change.setting().device())
-                        .distinct()
-                        .filter(nic -> hasCarrier(host, nic))
-                        .toList();
+                Change.devices(changes).stream().filter(nic -> hasCarrier(host, nic)).toList();
+        List<InterfaceIdentity> interfaces = InterfaceIdentity.of(host, changes);
+        Order order = new Order(tuner.affected(changes), addresses, nics, bursts, interfaces);
         try {
             Process process =
                     new ProcessBuilder("setsid", "--wait", weave.toString(), "tune", "--watchdog")
                             .redirectError(Redirect.DISCARD)
                             .start();
             try (Writer input = process.outputWriter()) {
-                input.write(TuneJson.line(new Order(tuner.affected(changes), addresses, nics)));
+                input.write(TuneJson.line(order));
                 input.write("\n");
                 input.flush();
                 if (process.inputReader().lines().noneMatch(READY::equals)) {
@@ -90,23 +98,33 @@ public final class Watchdog {
         out.println(READY);
         out.flush();
         input.transferTo(Writer.nullWriter());
-        return watch(host, order, Reachability::silent, TIMEOUT, INTERVAL);
+        return watch(host, order, Reachability::silent, Burst::passes, TIMEOUT, INTERVAL);
     }
 
     /**
      * @param silent selects the addresses that do not respond
+     * @param passes sends a burst
      */
     static boolean watch(
             HostAccess host,
             Order order,
             UnaryOperator<List<String>> silent,
+            Predicate<Burst> passes,
             Duration timeout,
             Duration interval) {
         long deadline = System.nanoTime() + timeout.toNanos();
         int successes = 0;
         while (true) {
             List<String> missing = new ArrayList<>(silent.apply(order.addresses));
-            order.nics.stream().filter(nic -> !hasCarrier(host, nic)).forEach(missing::add);
+            Renames renames = new Renames(host, order.interfaces);
+            order.nics.stream()
+                    .flatMap(nic -> renames.nameOf(nic).stream())
+                    .filter(nic -> !hasCarrier(host, nic))
+                    .forEach(missing::add);
+            if (missing.isEmpty()) {
+                List<Burst> lost = Concurrently.filter(order.bursts, passes.negate());
+                missing.addAll(Burst.textByAddress(lost));
+            }
             successes = missing.isEmpty() ? successes + 1 : 0;
             if (successes == SUCCESSES) {
                 return true;
@@ -118,7 +136,7 @@ public final class Watchdog {
                                         Instant.now().truncatedTo(ChronoUnit.SECONDS),
                                         String.join(", ", missing),
                                         timeout.toSeconds());
-                new Tuner(host, _ -> {}).restore(order.restore, verdict);
+                new Tuner(host, _ -> {}).restore(renames.apply(order.restore), verdict);
                 return false;
             }
             LockSupport.parkNanos(interval.toNanos());

@@ -24,6 +24,7 @@ import weave.tools.host.Distribution;
 import weave.tools.support.HostException;
 import weave.tools.support.TerminalText;
 import weave.tools.tune.BootUnit;
+import weave.tools.tune.Burst;
 import weave.tools.tune.Change;
 import weave.tools.tune.DaemonFacts;
 import weave.tools.tune.HostAccess;
@@ -31,6 +32,8 @@ import weave.tools.tune.Inspection;
 import weave.tools.tune.InspectionText;
 import weave.tools.tune.Reachability;
 import weave.tools.tune.Route;
+import weave.tools.tune.SavedValues;
+import weave.tools.tune.Setting;
 import weave.tools.tune.Topic;
 import weave.tools.tune.TuneJson;
 import weave.tools.tune.Tuner;
@@ -139,15 +142,16 @@ final class TuneCommand extends Subcommand {
         if (revert) {
             revert();
         } else if (applySaved) {
-            confirmed = true;
-            BootUnit.Saved saved = unit.read();
-            apply(saved::changes, List.of(), saved.peers());
+            applySaved();
         } else {
             DaemonFacts daemon = daemon();
             List<String> addresses = peers.stream().map(TuneCommand::resolve).toList();
+            // Only the advice on MTUs needs probes, and --apply never follows it.
+            HostAccess inspected =
+                    !apply && chosen.contains(Topic.MTU) ? host : host.withoutProbes();
             Supplier<Inspection> inspect =
                     () ->
-                            Inspection.of(host, daemon, addresses, Optional.ofNullable(device))
+                            Inspection.of(inspected, daemon, addresses, Optional.ofNullable(device))
                                     .only(chosen);
             List<String> all = Stream.concat(addresses.stream(), daemon.peers().stream()).toList();
             if (apply) {
@@ -161,6 +165,20 @@ final class TuneCommand extends Subcommand {
             if (!apply && !persist) {
                 show(inspect.get());
             }
+        }
+    }
+
+    private void applySaved() throws IOException {
+        confirmed = true;
+        SavedValues saved = unit.read();
+        saved.notes().forEach(this::print);
+        apply(saved::changes, List.of(), saved.peers());
+        if (!saved.missing().isEmpty()) {
+            throw new CommandException(
+                    "skipped the saved values of %s, which this host no longer has; %s"
+                            .formatted(
+                                    String.join(" and ", saved.missing()),
+                                    "run weave tune --apply --persist to save new ones"));
         }
     }
 
@@ -225,34 +243,46 @@ final class TuneCommand extends Subcommand {
             throws IOException {
         List<Change> resetting = tuner.pending(changes.get(), true);
         if (!resetting.isEmpty() && isConfirmed(resetting)) {
-            List<String> responding = Reachability.responding(host, routes, addresses);
-            print(
-                    "A watchdog reverts the next changes without %s within %d s."
-                            .formatted(
-                                    responding.isEmpty()
-                                            ? "a carrier (no gateway or peer responds now)"
-                                            : "a response from " + String.join(", ", responding),
-                                    Watchdog.TIMEOUT.toSeconds()));
-            if (!Watchdog.applyGuarded(program(), host, tuner, resetting, responding)) {
-                String verdict = tuner.watchdogVerdict();
-                throw new CommandException(
-                        verdict.isEmpty()
-                                ? "the watchdog failed; run weave tune --revert"
-                                : verdict);
-            }
+            applyGuarded(resetting, routes, addresses);
         }
-        tuner.apply(tuner.pending(changes.get(), false));
+        // The offloads of a bond or VLAN reset no link, but may break traffic as well.
+        List<Change> offloads =
+                tuner.pending(changes.get(), false).stream()
+                        .filter(change -> change.setting().kind() == Setting.Kind.FEATURE)
+                        .toList();
+        if (!offloads.isEmpty()) {
+            applyGuarded(offloads, routes, addresses);
+        }
+        tuner.apply(
+                tuner.pending(changes.get(), false).stream()
+                        .filter(change -> change.setting().kind() != Setting.Kind.FEATURE)
+                        .toList());
+    }
+
+    private void applyGuarded(List<Change> changes, List<Route> routes, List<String> addresses)
+            throws IOException {
+        List<String> responding = Reachability.responding(host, routes, addresses);
+        List<Burst> bursts = Burst.passing(responding);
+        print(
+                "A watchdog reverts the next changes without %s within %d s%s."
+                        .formatted(
+                                responding.isEmpty()
+                                        ? "a carrier (no gateway or peer responds now)"
+                                        : "a response from " + String.join(", ", responding),
+                                Watchdog.TIMEOUT.toSeconds(),
+                                bursts.isEmpty() ? "" : ", also to " + Burst.text(bursts)));
+        if (!Watchdog.applyGuarded(program(), host, tuner, changes, responding, bursts)) {
+            String verdict = tuner.watchdogVerdict();
+            throw new CommandException(
+                    verdict.isEmpty() ? "the watchdog failed; run weave tune --revert" : verdict);
+        }
     }
 
     private boolean isConfirmed(List<Change> changes) {
         if (confirmed) {
             return true;
         }
-        String nics =
-                changes.stream()
-                        .map(change -> change.setting().device())
-                        .distinct()
-                        .collect(Collectors.joining(" and "));
+        String nics = String.join(" and ", Change.devices(changes));
         Console console = System.console();
         if (console == null) {
             weave.complain("skipped the changes that may reset " + nics + ": confirm with --yes");
@@ -282,21 +312,21 @@ final class TuneCommand extends Subcommand {
     }
 
     private void persist(List<String> addresses) throws IOException {
-        if (tuner.applied().isEmpty()) {
+        List<Change> applied = tuner.appliedToSave();
+        if (applied.isEmpty()) {
             throw new CommandException("no value is applied; run weave tune --apply first");
         }
-        unit.write(program(), new BootUnit.Saved(tuner.applied(), addresses));
+        unit.write(program(), applied, addresses);
         print("Wrote and enabled " + BootUnit.UNIT + ".");
     }
 
     private void revert() {
-        boolean wasApplied = !tuner.applied().isEmpty();
-        tuner.revert();
+        Tuner.Outcome outcome = tuner.revert();
         if (unit.remove()) {
             print("Removed " + BootUnit.UNIT + " and its values.");
         }
         if (tuner.failures().isEmpty()) {
-            print(wasApplied ? "The old values are restored." : "No value was applied.");
+            print(outcome.text());
         }
     }
 
