@@ -29,16 +29,14 @@ final class FlagAdvisor {
         this.daemon = daemon;
     }
 
-    /** Begins with the advice on MTUs. There is at least one route and one NIC. */
+    /** There is at least one route and one NIC. */
     static List<Advice> advise(
             HostAccess host,
             Machine machine,
             List<Route> routes,
-            List<PathMtu> pathMtus,
             List<Nic> nics,
             DaemonFacts daemon) {
         FlagAdvisor advisor = new FlagAdvisor(host, machine, routes, nics, daemon);
-        advisor.advice.addAll(MtuAdvisor.advise(host, routes, pathMtus, nics, daemon));
         advisor.directRouting();
         advisor.bigTcp();
         if (daemon.userSpace()) {

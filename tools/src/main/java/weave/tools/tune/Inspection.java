@@ -44,7 +44,8 @@ public record Inspection(
         advice.addAll(hardwareAdvice(host, machine, stack, daemon));
         advice.addAll(MachineAdvisor.advise(host, machine, nics, daemon));
         List<PathMtu> pathMtus = PathMtu.of(host, routes, daemon);
-        advice.addAll(FlagAdvisor.advise(host, machine, routes, pathMtus, nics, daemon));
+        advice.addAll(MtuAdvisor.advise(host, routes, pathMtus, stack, daemon));
+        advice.addAll(FlagAdvisor.advise(host, machine, routes, nics, daemon));
         Managers managers = Managers.read(host);
         advice.replaceAll(one -> obstacle(one, managers, daemon).map(one::blockedBy).orElse(one));
         List<String> notes = notes(host, managers);

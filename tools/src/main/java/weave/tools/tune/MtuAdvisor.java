@@ -35,13 +35,16 @@ final class MtuAdvisor {
     private final HostAccess host;
     private final List<Measured> paths;
     private final List<Nic> nics;
+    private final List<SoftwareDevice> devices;
     private final DaemonFacts daemon;
     private final List<Advice> advice = new ArrayList<>();
 
-    private MtuAdvisor(HostAccess host, List<Measured> paths, List<Nic> nics, DaemonFacts daemon) {
+    private MtuAdvisor(
+            HostAccess host, List<Measured> paths, UplinkStack stack, DaemonFacts daemon) {
         this.host = host;
         this.paths = paths;
-        this.nics = nics;
+        nics = stack.nics();
+        devices = stack.devices();
         this.daemon = daemon;
     }
 
@@ -52,13 +55,13 @@ final class MtuAdvisor {
             HostAccess host,
             List<Route> routes,
             List<PathMtu> pathMtus,
-            List<Nic> nics,
+            UplinkStack stack,
             DaemonFacts daemon) {
         List<Measured> paths =
                 IntStream.range(0, routes.size())
                         .mapToObj(i -> new Measured(routes.get(i), pathMtus.get(i)))
                         .toList();
-        MtuAdvisor advisor = new MtuAdvisor(host, paths, nics, daemon);
+        MtuAdvisor advisor = new MtuAdvisor(host, paths, stack, daemon);
         advisor.blackHoles();
         advisor.overlayMtu();
         advisor.jumboFrames();
@@ -189,9 +192,10 @@ final class MtuAdvisor {
                 "they need a sixth of the packets, but only if every switch and host on the path"
                         + " carries them. Then run weave tune again, which measures that"
                         + zeroCopyWarning(),
+                // From the bottom, because a VLAN's MTU cannot exceed that of its parent.
                 Stream.concat(
                                 nics.stream().map(Nic::name),
-                                paths.stream().map(one -> one.route.device()))
+                                devices.stream().map(SoftwareDevice::name))
                         .distinct()
                         .map(name ->
                                 "ip link set dev %s mtu %d"

@@ -124,6 +124,9 @@ final class ConstructedUplink {
     }
 
     private String run(List<String> command) throws IOException {
+        if (command.getFirst().equals("ip") && nics.containsKey(command.getLast())) {
+            return "[{\"max_mtu\": 9702}]";
+        }
         if (!command.getFirst().equals("ethtool") || command.size() < 3) {
             throw new IOException("Operation not supported");
         }

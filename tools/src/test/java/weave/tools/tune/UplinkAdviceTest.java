@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,20 @@ class UplinkAdviceTest {
         return uplink.inspect(daemon).only(Set.of(Topic.IRQ)).advice().stream()
                 .map(Advice::finding)
                 .toList();
+    }
+
+    @Test
+    void shouldRaiseEachMtuFromTheBottomWhenAVlanIsOnABond() {
+        Link bond = uplink.bond("802.3ad", "layer3+4", null);
+        nic("ens0", 2, bond);
+        nic("ens1", 2, bond);
+        host.route(uplink.device("bond0.7", "vlan", null, bond), 0);
+
+        assertEquals(
+                Stream.of("ens0", "ens1", "bond0", "bond0.7")
+                        .map(name -> "ip link set dev " + name + " mtu 9000")
+                        .toList(),
+                uplink.commands(KERNEL, Topic.MTU));
     }
 
     @ParameterizedTest

@@ -78,7 +78,7 @@ final class TuneCommand extends Subcommand {
             paramLabel = "<topic>",
             description =
                     "Topics: offloads, queues, rss, rings, irq, governor, buffers, huge-pages, mtu,"
-                            + " flags. [all]")
+                            + " flags, balance, allowances. [all]")
     private List<String> topics = List.of();
 
     @Option(names = "--json", description = "Print the facts and the advice as JSON.")
