@@ -65,11 +65,15 @@ final class HostsOutput {
             return;
         }
         isWritten = true;
-        // In one piece, because the clean-up may report its progress meanwhile.
-        StringWriter text = new StringWriter();
-        HostsText.print(result, new PrintWriter(text));
-        runner.text().print(text);
-        runner.end(environment, result);
+        runner.end(
+                environment,
+                text -> {
+                    // In one piece, because the clean-up may report its progress meanwhile.
+                    StringWriter whole = new StringWriter();
+                    HostsText.print(result, new PrintWriter(whole));
+                    text.print(whole);
+                    return result;
+                });
         try {
             if (html != null) {
                 Files.writeString(html, HtmlReport.render(result));

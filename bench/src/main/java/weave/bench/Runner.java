@@ -62,7 +62,7 @@ final class Runner {
     /** The same for a measurement that prints the environment itself. */
     void runIn(BiFunction<Environment, PrintWriter, Object> measurement) {
         Environment environment = begin();
-        end(environment, measurement.apply(environment, text()));
+        end(environment, text -> measurement.apply(environment, text));
     }
 
     /** Prepares a measurement that calls {@link #end} itself. */
@@ -75,15 +75,16 @@ final class Runner {
         return environment;
     }
 
-    PrintWriter text() {
+    /**
+     * @param report prints the results, and returns them for the JSON file
+     */
+    void end(Environment environment, Function<PrintWriter, Object> report) {
         CommandLine line = command.commandLine();
-        return STDOUT.equals(json) ? line.getErr() : line.getOut();
-    }
-
-    void end(Environment environment, Object results) {
-        text().flush();
+        PrintWriter text = STDOUT.equals(json) ? line.getErr() : line.getOut();
+        Object results = report.apply(text);
+        text.flush();
         write(environment, results);
-        command.commandLine().getOut().flush();
+        line.getOut().flush();
     }
 
     /**

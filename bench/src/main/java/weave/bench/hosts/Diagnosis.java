@@ -21,6 +21,7 @@ final class Diagnosis {
     private final Map<Kind, Bottleneck> found = new EnumMap<>(Kind.class);
     private String suspicion;
     private String interference;
+    private double linkGigabits;
 
     private Diagnosis(
             PairFacts hosts, List<Figure> figures, PathResult path, boolean isLinkLimited) {
@@ -85,6 +86,14 @@ final class Diagnosis {
 
     void add(Kind kind, String evidence, String remedy) {
         found.putIfAbsent(kind, new Bottleneck(path.name(), kind, evidence, remedy));
+    }
+
+    /** Of several probes that the link limits, the fastest shows most about it. */
+    void addLink(double gigabits, String evidence, String remedy) {
+        if (gigabits > linkGigabits) {
+            linkGigabits = gigabits;
+            found.put(Kind.LINK, new Bottleneck(path.name(), Kind.LINK, evidence, remedy));
+        }
     }
 
     boolean has(Kind kind) {

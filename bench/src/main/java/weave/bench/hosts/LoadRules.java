@@ -171,8 +171,8 @@ final class LoadRules {
                         .isPresent()) {
             addFlowLimit("a flow uses one NIC of " + megabits + " Mbit/s:", "", "use more streams");
         } else {
-            diagnosis.add(
-                    Kind.LINK,
+            diagnosis.addLink(
+                    rate,
                     text("%s carried %.2f Gbit/s on a link of %d Mbit/s", probe, rate, megabits),
                     hasIdleNics
                             ? "that is one of the "
@@ -199,15 +199,9 @@ final class LoadRules {
         if (!isLimited || diagnosis.has(Kind.SOCKET_BUFFERS) || scaling.risesAbove(streams)) {
             return false;
         }
-        if (scaling.fastestAbove(streams)
-                .filter(many -> rate < many.getValue() * FULL)
-                .isPresent()) {
-            // The measurement with more streams shows the limit.
-            return true;
-        }
         Throttle cause = throttle.orElseGet(this::unseenThrottle);
-        diagnosis.add(
-                Kind.LINK,
+        diagnosis.addLink(
+                rate,
                 text(
                         "%s carried %.2f Gbit/s%s, and %s",
                         probe,

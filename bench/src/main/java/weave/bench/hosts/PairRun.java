@@ -35,7 +35,7 @@ public final class PairRun {
                     return false;
                 }
 
-                /** A baseline follows most measurements. */
+                // A baseline follows most measurements.
                 @Override
                 public double overheadSeconds() {
                     return 0.55;

@@ -96,6 +96,13 @@ class VerdictTest {
     }
 
     @Test
+    void shouldCiteTheFastestMeasurementWhenTheLinkLimitsSeveral() {
+        add("link", 0.8, 0.9, 0.95, 8);
+
+        assertTrue(result().bottlenecks().getFirst().evidence().startsWith("tcp-max carried 0.95"));
+    }
+
+    @Test
     void shouldNotBlameTheLinkWhenTheLastDoublingOfTheStreamsStillHelped() {
         add("link", 0.02, 0.16, 2.4, 128);
         add("vxlan", 0.02, 0.15, 2, 128);

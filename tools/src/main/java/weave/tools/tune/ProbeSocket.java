@@ -42,6 +42,7 @@ final class ProbeSocket implements AutoCloseable {
     private final MemorySegment address;
     private int addressLength;
 
+    @SuppressWarnings("MustBeClosedChecker") // close() closes the arena
     ProbeSocket(InetAddress peer, int type, int protocol) {
         this.peer = peer;
         int domain = isIpv6() ? SocketConstants.AF_INET6 : SocketConstants.AF_INET;

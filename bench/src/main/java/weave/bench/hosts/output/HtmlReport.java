@@ -43,6 +43,7 @@ public final class HtmlReport {
             pre { background: var(--rule); padding: .7em 1em }
             .charts { display: grid; gap: 1.5em 2.5em;
               grid-template-columns: repeat(auto-fill, minmax(min(400px, 100%), 1fr)) }
+            .charts + .table { margin-top: 1.5em }
             figure { margin: 0 }
             figcaption { font-weight: 600; margin-bottom: .4em }
             small { font-weight: 400; opacity: .75 }

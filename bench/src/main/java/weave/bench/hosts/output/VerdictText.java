@@ -35,14 +35,14 @@ final class VerdictText {
     private List<List<String>> rows() {
         List<List<String>> rows = new ArrayList<>();
         if (result.incomplete() != null) {
-            String ending = "%s; the figures are from %d of %d rounds";
             rows.add(
                     List.of(
                             "Incomplete",
-                            ending.formatted(
-                                    result.incomplete(),
-                                    result.finishedRounds(),
-                                    result.plan().rounds())));
+                            "%s; the figures are from %d of %d rounds"
+                                    .formatted(
+                                            result.incomplete(),
+                                            result.finishedRounds(),
+                                            result.plan().rounds())));
         }
         if (verdict.fastest() == null) {
             rows.add(List.of("Fastest", "no overlay was measured; see the notes"));
