@@ -34,14 +34,10 @@ final class Attribution {
         this.load = load;
         this.after = after;
         load.threads()
-                .forEach((name, share) ->
-                        threads.put(
-                                name,
-                                Math.max(
-                                        0,
-                                        share
-                                                - higher(one ->
-                                                        one.threads().getOrDefault(name, 0.0)))));
+                .forEach((name, share) -> {
+                    double baseline = higher(one -> one.threads().getOrDefault(name, 0.0));
+                    threads.put(name, Math.max(0, share - baseline));
+                });
         allThreads = threads.values().stream().mapToDouble(Double::doubleValue).sum();
     }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import weave.bench.compare.Figure;
 import weave.bench.hosts.Bottleneck.Kind;
+import weave.bench.hosts.agent.HostDescription;
 
 /** Collects the bottlenecks of one path, with the first evidence of each kind. */
 final class Diagnosis {
@@ -94,6 +95,18 @@ final class Diagnosis {
             linkGigabits = gigabits;
             found.put(Kind.LINK, new Bottleneck(path.name(), Kind.LINK, evidence, remedy));
         }
+    }
+
+    /**
+     * The remedy that applies some topics on a host. Without the peer it might tune another NIC.
+     */
+    String tune(HostDescription host, String topics) {
+        boolean isClient = host.equals(hosts.client());
+        return "on the %s, run weave tune --apply --only=%s %s"
+                .formatted(
+                        isClient ? "client" : "server",
+                        topics,
+                        (isClient ? hosts.server() : hosts.client()).address());
     }
 
     boolean has(Kind kind) {

@@ -9,6 +9,7 @@ import weave.bench.hosts.agent.Connection;
 import weave.bench.hosts.agent.HostAgent;
 import weave.bench.hosts.agent.HostDescription;
 import weave.bench.hosts.agent.LocalAgent;
+import weave.bench.hosts.session.ConnectionLostException;
 import weave.bench.lab.BenchException;
 import weave.bench.lab.Commands;
 import weave.bench.traffic.PathMtuProbe;
@@ -23,27 +24,39 @@ public record HostPair(LocalAgent client, HostAgent server, Ports ports, PairFac
     /** Probes the path first, because the server's description needs full-size packets. */
     public static HostPair of(
             LocalAgent client, HostAgent server, Ports ports, Consumer<String> progress) {
-        int mtu = measureMtu(path(client, server, HostAgent.LINK, () -> {}), progress);
-        HostDescription own = client.describe();
-        HostDescription other = server.describe();
-        PairFacts facts = new PairFacts(own, other, roundTripMicros(client, ports), mtu);
+        TrafficPath link = path(client, server, HostAgent.LINK, () -> {});
+        PathMtuProbe.Result mtu = PathMtuProbe.measure(link);
+        HostDescription other =
+                mtu.isNarrower() ? describeAcross(link, mtu, server, progress) : server.describe();
+        PairFacts facts =
+                new PairFacts(
+                        client.describe(),
+                        other,
+                        roundTripMicros(client, ports),
+                        mtu.measured().orElse(0));
         return new HostPair(client, server, ports, facts);
     }
 
-    private static int measureMtu(TrafficPath link, Consumer<String> progress) {
-        PathMtuProbe.Result result = PathMtuProbe.measure(link);
-        int measured = result.measured().orElse(0);
-        if (result.isNarrower()) {
-            String finding =
-                    "the path MTU to %s is %d, but this host's MTU is %d"
-                            .formatted(link.near().peerIp(), measured, result.configured());
-            progress.accept(finding + "; testing whether TCP passes");
+    /** A path that is narrower than the hosts' MTU may stall streams, or the control connection. */
+    private static HostDescription describeAcross(
+            TrafficPath link,
+            PathMtuProbe.Result mtu,
+            HostAgent server,
+            Consumer<String> progress) {
+        int measured = mtu.measured().orElseThrow();
+        String finding =
+                "the path MTU to %s is %d, but this host's MTU is %d"
+                        .formatted(link.near().peerIp(), measured, mtu.configured());
+        String failure = finding + ", so TCP stalls; " + SettingRules.narrowPathRemedy(measured);
+        progress.accept(finding + "; testing whether TCP passes");
+        try {
             if (PathMtuProbe.stallsTcp(link)) {
-                throw new BenchException(
-                        finding + ", so TCP stalls; " + SettingRules.narrowPathRemedy(measured));
+                throw new BenchException(failure);
             }
+            return server.describe();
+        } catch (ConnectionLostException _) {
+            throw new BenchException(failure);
         }
-        return measured;
     }
 
     /** The kernel's figure for the control connection, which excludes the JVMs; 0 if unknown. */

@@ -54,8 +54,19 @@ public final class HostsBenchmark {
                     "the path MTU is assumed, because no UDP probe returned; allow UDP "
                             + pair.ports());
         }
+        noteImbalance("client", hosts.client());
+        noteImbalance("server", hosts.server());
         HostsResult result = request.goal == null ? measure() : tune();
         return result.withNotes(notes);
+    }
+
+    private void noteImbalance(String role, HostDescription host) {
+        host.advice().stream()
+                .filter(advice -> advice.path("topic").asText().equals("balance"))
+                .forEach(advice ->
+                        note(
+                                "all streams use one of the %s's links: %s; see weave tune --only=balance"
+                                        .formatted(role, advice.path("finding").asText())));
     }
 
     /** The finished rounds of a run that ends early; empty if there are none. For any thread. */

@@ -151,7 +151,7 @@ final class LoadRules {
                                     + " round-trip time of %.0f us",
                             smaller.role, buffer, roundTripMicros),
                     buffer < SMALL_BUFFER
-                            ? "run weave tune --apply --only=buffers there"
+                            ? diagnosis.tune(smaller.host, "buffers")
                             : "raise the last value of both sysctls on both hosts");
         }
     }
@@ -233,7 +233,7 @@ final class LoadRules {
 
     private Throttle unseenThrottle() {
         return new Throttle(
-                "the link left the CPUs mostly idle",
+                "needed little CPU time",
                 scaling.isKnown()
                         ? "the network between the hosts is the limit"
                         : "the network limits either each flow or their sum; --measure=tcp,tcp-max"
@@ -296,7 +296,7 @@ final class LoadRules {
                                     && !diagnosis.usesUserSpace()
                             ? "ESP has no ports to hash; try --encrypted-datapath=auto or"
                                     + " --datapath=sleeve"
-                            : "run weave tune --apply --only=rss there");
+                            : diagnosis.tune(receiver.host, "rss"));
         }
     }
 
@@ -322,13 +322,13 @@ final class LoadRules {
             diagnosis.add(
                     Kind.DROPS,
                     dropped(end, "NIC", Counter.NIC_DROPS),
-                    "run weave tune --apply --only=rings,queues there");
+                    diagnosis.tune(end.host, "rings,queues"));
         }
         if (isFrequent(end, Counter.BACKLOG_DROPS, DROP_RATIO)) {
             diagnosis.add(
                     Kind.DROPS,
                     dropped(end, "input backlog", Counter.BACKLOG_DROPS),
-                    "run weave tune --apply --only=buffers there");
+                    diagnosis.tune(end.host, "buffers"));
         }
         if (isFrequent(end, Counter.QDISC_DROPS, DROP_RATIO)) {
             diagnosis.add(

@@ -133,8 +133,14 @@ final class SettingRules {
                     && !advice.path("commands").isEmpty()) {
                 diagnosis.add(
                         Kind.OFFLOADS,
-                        "on the " + role + ", " + advice.path("finding").asText(),
-                        "run weave tune --apply --only=offloads there");
+                        "on the "
+                                + role
+                                + ", "
+                                + advice.path("finding").asText()
+                                + (host.devices().size() > 1
+                                        ? "; the run may have used another of its uplinks"
+                                        : ""),
+                        diagnosis.tune(host, "offloads"));
             }
         }
     }

@@ -107,7 +107,7 @@ class DiagnosisTest {
     void shouldNameTheQueueWhenManyStreamsArriveOnOne() {
         assertEquals(
                 List.of(Kind.QUEUE, Kind.CPU), diagnose(VXLAN, 5, 5, usage(1, 0.99, Map.of())));
-        assertRemedy("--only=rss");
+        assertRemedy("on the server, run weave tune --apply --only=rss 192.0.2.1");
     }
 
     @Test

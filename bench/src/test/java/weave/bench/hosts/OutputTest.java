@@ -76,7 +76,7 @@ class OutputTest {
 
         ResultDiff.print(
                 saved(result("old", 10, 20)),
-                saved(result("new", 20, 40)),
+                saved(result("new", 20, 40).endedBy("interrupted")),
                 true,
                 new PrintWriter(text));
 
@@ -85,6 +85,7 @@ class OutputTest {
                         "tcp .* 2.00x \\(1.73 to 2.33\\) +better",
                         "tcp-8 .* no clear change",
                         "latency-p99 .* worse",
+                        "The second run ended early: interrupted",
                         "client host +old, 192.0.2.1 +new, 192.0.2.1")) {
             assertTrue(
                     text.toString().lines().anyMatch(one -> one.matches(".*" + line)),
@@ -97,9 +98,11 @@ class OutputTest {
         SavedResult before =
                 new SavedResult(
                         List.of(Samples.figure("vxlan", "tcp", 4), Samples.figure("esp", "tcp", 1)),
-                        Map.of());
+                        Map.of(),
+                        List.of());
         SavedResult after =
-                new SavedResult(List.of(Samples.figure("installed", "tcp", 6)), Map.of());
+                new SavedResult(
+                        List.of(Samples.figure("installed", "tcp", 6)), Map.of(), List.of());
         StringWriter text = new StringWriter();
 
         ResultDiff.print(before, after, true, new PrintWriter(text));

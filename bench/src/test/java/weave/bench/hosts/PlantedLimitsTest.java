@@ -122,7 +122,7 @@ class PlantedLimitsTest {
     private static void assertOnlyTheLimit(Scenario scenario, HostsResult result) {
         String context = scenario + " " + result.bottlenecks();
         assertTrue(scenario.truth().containsAll(kinds(result)), context);
-        assertFalse(scenario.limit == Limit.CPU && context.contains("mostly idle"), context);
+        assertFalse(scenario.limit == Limit.CPU && context.contains("little CPU"), context);
         assertFalse(scenario.limit == Limit.NETWORK && context.contains("qdisc"), context);
         assertFalse(context.contains("allowance"), context);
     }

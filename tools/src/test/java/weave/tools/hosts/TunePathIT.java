@@ -176,7 +176,7 @@ class TunePathIT {
 
         String output = shell(PLANT + APPLY + peer.address()).orFail();
 
-        assertTrue(output.contains("also to full-size TCP."), output);
+        assertTrue(output.contains("also tests full-size TCP."), output);
         assertTrue(shell("ethtool -k port1").orFail().contains(TSO_ON));
     }
 

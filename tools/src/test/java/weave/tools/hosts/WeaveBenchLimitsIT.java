@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import weave.testkit.Alone;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
@@ -154,11 +155,17 @@ class WeaveBenchLimitsIT {
         assertTrue(same > 0.9 * iperf && most > 1.5 * iperf, client::output);
     }
 
-    @Test
-    void shouldNameTheMtuWhenOnlyTheHostsHaveJumboFrames() {
+    /**
+     * A bridge passes GSO packets of any length, so with them only the control connection stalls.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"off", "on"})
+    void shouldNameTheMtuWhenOnlyTheHostsHaveJumboFrames(String offloads) {
         for (Host host : List.of(one, two)) {
             host.namespace().ip("link set " + port(host) + " mtu " + JUMBO);
-            run(host.namespace(), "ethtool -K " + port(host) + " tso off gso off");
+            run(
+                    host.namespace(),
+                    "ethtool -K " + port(host) + " tso " + offloads + " gso " + offloads);
         }
 
         client.hosts(server.serve(), two.address(), "--small");
@@ -203,12 +210,9 @@ class WeaveBenchLimitsIT {
             case SWITCH_RATE -> run(hub, "tc qdisc del dev port2 root");
             case HOST_QDISC ->
                     run(one.namespace(), "tc qdisc del " + part(advice, "dev \\S+") + " root");
-            case TCP_BUFFERS ->
-                    server.weave(
-                            part(advice, "tune --apply \\S+") + " " + one.address() + " --yes");
-            case OFFLOADS ->
-                    client.weave(
-                            part(advice, "tune --apply \\S+") + " " + two.address() + " --yes");
+            case TCP_BUFFERS, OFFLOADS ->
+                    (advice.contains("on the server, run") ? server : client)
+                            .weave(part(advice, "tune --apply .*") + " --yes");
             case OVERLAY_MTU -> flags = part(advice, "--mtu=[0-9]+");
             case BLOCKED_VXLAN ->
                     run(

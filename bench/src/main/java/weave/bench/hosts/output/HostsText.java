@@ -50,7 +50,7 @@ public final class HostsText {
                 settings.get("host"),
                 settings.get("kernel"),
                 settings.get("CPUs"),
-                settings.getOrDefault("NIC", host.device()));
+                settings.getOrDefault("NIC", String.join(", ", host.devices())));
     }
 
     /** With a head row. */

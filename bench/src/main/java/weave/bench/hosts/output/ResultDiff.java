@@ -45,6 +45,10 @@ public final class ResultDiff {
         HostsText.table(rows, out);
         printUnmatched("first", before, pairs.keySet(), out);
         printUnmatched("second", after, pairs.values(), out);
+        before.doubts()
+                .forEach(doubt -> out.println(Summaries.printable("The first run " + doubt)));
+        after.doubts()
+                .forEach(doubt -> out.println(Summaries.printable("The second run " + doubt)));
         printSettings(before, after, out);
         out.println(
                 "Other load on the hosts or the network changes figures too: see whether the link"

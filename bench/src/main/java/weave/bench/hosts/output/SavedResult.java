@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +20,9 @@ import weave.bench.lab.BenchException;
  * The parts of a JSON result that two runs are compared by.
  *
  * @param settings of both hosts; empty for a benchmark on one machine
+ * @param doubts why its figures may mislead
  */
-public record SavedResult(List<Figure> figures, Map<String, String> settings) {
+public record SavedResult(List<Figure> figures, Map<String, String> settings, List<String> doubts) {
     private static final int BYTES_MAX = 32 << 20;
     private static final JsonMapper JSON =
             JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
@@ -58,7 +60,13 @@ public record SavedResult(List<Figure> figures, Map<String, String> settings) {
                                 settings.put(role + " " + label, String.valueOf(value)));
             }
         }
-        return new SavedResult(figures, settings);
+        List<String> doubts = new ArrayList<>();
+        if (results.hasNonNull("incomplete")) {
+            doubts.add("ended early: " + results.get("incomplete").asText());
+        }
+        results.at("/verdict/spoiled")
+                .forEach(reason -> doubts.add("is spoiled: " + reason.asText()));
+        return new SavedResult(figures, settings, doubts);
     }
 
     private static Figure figure(JsonNode node) {

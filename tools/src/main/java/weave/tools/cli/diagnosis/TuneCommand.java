@@ -263,14 +263,17 @@ final class TuneCommand extends Subcommand {
             throws IOException {
         List<String> responding = Reachability.responding(host, routes, addresses);
         List<Burst> bursts = Burst.passing(responding);
+        String tested = bursts.isEmpty() ? "" : ". It also tests " + Burst.text(bursts);
         print(
-                "A watchdog reverts the next changes without %s within %d s%s."
+                "A watchdog reverts the next changes unless %s within %d s%s."
                         .formatted(
                                 responding.isEmpty()
-                                        ? "a carrier (no gateway or peer responds now)"
-                                        : "a response from " + String.join(", ", responding),
+                                        ? "the carrier is back"
+                                        : "it hears from " + String.join(", ", responding),
                                 Watchdog.TIMEOUT.toSeconds(),
-                                bursts.isEmpty() ? "" : ", also to " + Burst.text(bursts)));
+                                responding.isEmpty()
+                                        ? "; no gateway or peer responds now"
+                                        : tested));
         if (!Watchdog.applyGuarded(program(), host, tuner, changes, responding, bursts)) {
             String verdict = tuner.watchdogVerdict();
             throw new CommandException(
