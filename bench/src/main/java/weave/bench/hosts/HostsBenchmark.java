@@ -65,7 +65,7 @@ public final class HostsBenchmark {
                 .filter(advice -> advice.path("topic").asText().equals("balance"))
                 .forEach(advice ->
                         note(
-                                "all streams use one of the %s's links: %s; see weave tune --only=balance"
+                                "streams share one link of the %s: %s; see weave tune"
                                         .formatted(role, advice.path("finding").asText())));
     }
 
