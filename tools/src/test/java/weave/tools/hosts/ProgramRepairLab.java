@@ -1,7 +1,6 @@
 package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
@@ -202,20 +201,20 @@ final class ProgramRepairLab implements AutoCloseable {
 
     /** Each forbidden packet precedes an allowed one to the same host. */
     private void assertVerdicts(String when) {
-        int forbidden = probes;
-        List<Integer> allowed = IntStream.rangeClosed(probes + 1, probes + 5).boxed().toList();
+        List<Integer> forbidden = IntStream.range(probes, probes + 4).boxed().toList();
+        List<Integer> allowed = IntStream.range(probes + 4, probes + 9).boxed().toList();
         probes = allowed.getLast() + 1;
         Set<Integer> arrived = new HashSet<>();
         Await.until(
                 () -> "%s, want probes %s, got %s".formatted(when, allowed, arrived),
                 Host.SOON,
                 () -> {
-                    send(stranger, stranger, victim, forbidden);
+                    send(stranger, stranger, victim, forbidden.get(0));
                     send(friend, friend, victim, allowed.get(0));
-                    send(victim, victim, stranger, forbidden);
+                    send(victim, victim, stranger, forbidden.get(1));
                     send(victim, victim, friend, allowed.get(1));
-                    send(guest, guest, victim, forbidden);
-                    send(guest, friend, victim, forbidden);
+                    send(guest, guest, victim, forbidden.get(2));
+                    send(guest, friend, victim, forbidden.get(3));
                     send(guest, guest, stranger, allowed.get(2));
                     sendFromHost(victim, allowed.get(3));
                     sendFromHost(stranger, allowed.get(4));
@@ -224,7 +223,10 @@ final class ProgramRepairLab implements AutoCloseable {
                     }
                     return arrived.containsAll(allowed);
                 });
-        assertFalse(arrived.contains(forbidden), when + ", a forbidden packet has arrived");
+        assertEquals(
+                List.of(),
+                forbidden.stream().filter(arrived::contains).map(forbidden::indexOf).toList(),
+                when + ", the forbidden packets with these indices have arrived");
     }
 
     /** An ICMP error quotes a probe. */
