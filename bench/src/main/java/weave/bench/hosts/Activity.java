@@ -12,7 +12,7 @@ import weave.bench.hosts.agent.HostCounters.Ticks;
 import weave.bench.lab.CpuTime;
 
 /**
- * The rates of a host's counters during an interval, whoever caused them. Times are in CPUs.
+ * The rates of a host's counters during an interval, for all processes. Times are in CPUs.
  *
  * @param cpus the busiest first
  * @param busyCpus the busy time of all CPUs

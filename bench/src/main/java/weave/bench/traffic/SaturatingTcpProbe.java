@@ -12,9 +12,6 @@ public final class SaturatingTcpProbe implements PathProbe {
     public static final String NAME = "tcp-max";
     public static final Metric STREAMS = new Metric(NAME + "-streams", "streams", Metric.NEITHER);
 
-    /** The fewest streams that it uses. */
-    public static final int STREAMS_MIN = 8;
-
     private static final Metric THROUGHPUT =
             new Metric(NAME, TcpProbe.THROUGHPUT.unit(), Metric.HIGHER);
 
@@ -42,8 +39,7 @@ public final class SaturatingTcpProbe implements PathProbe {
         Duration lead = TcpProbe.lead(seconds);
         int count =
                 streams.computeIfAbsent(
-                        path.near().ip(),
-                        _ -> SocketStream.saturating(path, STREAMS_MIN, lead, seconds));
+                        path.near().ip(), _ -> SocketStream.saturating(path, lead, seconds));
         TcpStream.Result result = SocketStream.run(path, count, false, lead, seconds);
         into.put(THROUGHPUT, result.gigabitsPerSecond());
         into.put(STREAMS, count);

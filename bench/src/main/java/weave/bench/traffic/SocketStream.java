@@ -11,6 +11,9 @@ import weave.bench.traffic.Responder.Spec;
 
 /** The built-in TCP client, for two machines and for one without iperf3. */
 final class SocketStream implements TcpStream {
+    /** The streams with which {@link #saturating} begins. */
+    private static final int STREAMS_MIN = 8;
+
     /** Twice the streams must carry this much more to be worth it. */
     private static final double GAIN_MIN = 1.1;
 
@@ -45,12 +48,12 @@ final class SocketStream implements TcpStream {
      * Doubles the streams while that raises the throughput, and returns the last number that did.
      * The streams keep running meanwhile, so that no step meets the queued data of another.
      */
-    static int saturating(TrafficPath path, int first, Duration lead, int seconds) {
+    static int saturating(TrafficPath path, Duration lead, int seconds) {
         try (Responder far = path.far().apply(Spec.of(Kind.TCP_SINK, TcpProbe.STREAMS_MAX));
                 TcpStreams near = TcpStreams.idle(path.near(), TcpProbe.STREAMS_MAX)) {
-            int best = first;
+            int best = STREAMS_MIN;
             double bestRate = 0;
-            for (int streams = first; streams <= TcpProbe.STREAMS_MAX; streams *= 2) {
+            for (int streams = STREAMS_MIN; streams <= TcpProbe.STREAMS_MAX; streams *= 2) {
                 near.activate(streams);
                 Patience.pause(lead);
                 double rate =

@@ -68,16 +68,6 @@ public record HostAccess(
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final int OUTPUT_LENGTH_MAX = 16 << 20;
 
-    /** A host whose drivers keep each zero-copy frame in one buffer. */
-    HostAccess(
-            Path root,
-            Programs programs,
-            Uplinks uplinks,
-            IntFunction<Optional<Boolean>> zeroCopy,
-            Function<Route, PathMtu> probe) {
-        this(root, programs, uplinks, zeroCopy, _ -> false, probe);
-    }
-
     public static HostAccess local() {
         return new HostAccess(
                 Path.of("/"),

@@ -49,6 +49,7 @@ final class ConstructedHost implements HostAccess.Uplinks {
                         this::run,
                         this,
                         _ -> Optional.of(true),
+                        _ -> false,
                         route -> PathMtu.probed(route, route.mtu()));
         write(CPU + "online", "0-63");
         for (int cpu = 0; cpu < 64; cpu++) {

@@ -79,6 +79,7 @@ class TunerTest {
                         programs,
                         access.uplinks(),
                         access.zeroCopy(),
+                        access.multiBuffer(),
                         access.probe()),
                 lines::add);
     }
