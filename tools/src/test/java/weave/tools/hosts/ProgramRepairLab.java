@@ -1,6 +1,7 @@
 package weave.tools.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
@@ -148,6 +149,37 @@ final class ProgramRepairLab implements AutoCloseable {
             assertEquals(damage == Damage.DELETE ? 0 : 1, agent.attachments().size(), what);
         }
         awaitHealthy(what);
+    }
+
+    /**
+     * Deletes the program for the victim's outgoing packets while the datapath has a reason to
+     * inspect the port. Incoming packets must keep their verdict before, during and after the
+     * repair.
+     */
+    void deleteOutboundProgramDuringAnInspection() {
+        String label =
+                healthy.stream().filter(one -> one.endsWith("_policy_o")).findAny().orElseThrow();
+        Await.until("all programs", Host.SOON, this::pauseIfHealthy);
+        AttachedProgram target = find(label).getFirst();
+        try {
+            target.detach(host);
+            String qdisc = " dev " + target.link().name() + " clsact";
+            host.namespace().run("sh", "-c", "tc qdisc add" + qdisc + " && tc qdisc del" + qdisc);
+        } finally {
+            host.resume();
+        }
+        int forbidden = probes++;
+        Set<Integer> arrived = new HashSet<>();
+        Await.until(
+                label + " is repaired",
+                Host.SOON,
+                () -> {
+                    send(stranger, stranger, victim, forbidden);
+                    return labels().equals(healthy);
+                });
+        victim.port.drain(frame -> noteUnlessIcmp(frame, arrived));
+        assertFalse(arrived.contains(forbidden), "a forbidden packet has arrived");
+        assertVerdicts("after the repair of " + label);
     }
 
     /** A late reaction to the previous agent can still detach a bypass for a moment. */

@@ -61,6 +61,9 @@ class RepairIT {
     @Test
     void shouldRestoreEachProgramWhenItIsDeletedReplacedOrPreceded() throws Exception {
         try (ProgramRepairLab programs = new ProgramRepairLab(lab)) {
+            for (int round = 0; round < 3; round++) {
+                programs.deleteOutboundProgramDuringAnInspection();
+            }
             programs.damageEachProgram();
             programs.damageAllAndStopTheDaemon();
         }

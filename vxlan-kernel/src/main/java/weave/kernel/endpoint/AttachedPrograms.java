@@ -3,6 +3,7 @@ package weave.kernel.endpoint;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import weave.kernel.attach.ProgramAttacher;
 import weave.kernel.endpoint.maps.Table;
 import weave.kernel.link.Link;
 import weave.linux.bpf.BpfMap;
@@ -36,7 +37,10 @@ public final class AttachedPrograms implements AutoCloseable {
     public enum Guard {
         NONE,
 
-        /** Programs that enforce policy but do not follow the {@code PortHandover}. */
+        /**
+         * Programs that may enforce policy but do not follow the {@code PortHandover}: those of the
+         * first release, or a pair of which another process has removed a part.
+         */
         POLICY_ONLY,
 
         /** Programs that follow it. */
@@ -54,17 +58,21 @@ public final class AttachedPrograms implements AutoCloseable {
         this.programs = programs;
     }
 
-    /** Which programs a port has. The one for frames to the container is attached last. */
-    public Guard guard(Link port) {
-        if (!programs.has(port, PortPrograms.FROM_CONTAINER)) {
-            return Guard.NONE;
-        }
+    /**
+     * Which programs a port has. The one for frames to the container is attached last. It counts
+     * also while it awaits its repair: a datapath skips it at a port that has {@link Guard#NONE},
+     * and would go on doing so after the repair, until its next inspection.
+     *
+     * @param daemon any attacher with the daemon's keeper
+     */
+    public Guard guard(Link port, ProgramAttacher daemon) {
         Optional<BpfProgram> program = programs.find(port, PortPrograms.TO_CONTAINER);
         if (program.isEmpty()) {
-            return Guard.NONE;
+            boolean isKept = daemon.isKept(port, PortPrograms.slot(PortPrograms.TO_CONTAINER));
+            return isKept ? Guard.POLICY_ONLY : Guard.NONE;
         }
         try (BpfProgram found = program.get()) {
-            return inspect(found);
+            return isContainerPort(port) ? inspect(found) : Guard.POLICY_ONLY;
         }
     }
 

@@ -56,7 +56,7 @@ public final class PortPrograms implements AutoCloseable {
     }
 
     /** Without TCX, the two egress programs share one filter. */
-    private static ProgramSlot slot(String name) {
+    static ProgramSlot slot(String name) {
         return switch (name) {
             case FROM_CONTAINER -> slot(name, Hook.INGRESS, 1);
             case TO_HOST -> slot(name, Hook.INGRESS, 2);

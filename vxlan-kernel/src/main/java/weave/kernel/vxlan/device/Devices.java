@@ -247,7 +247,7 @@ public final class Devices implements AutoCloseable {
 
     /** The containers' ports, which get the {@code OutboundProgram}. */
     public PortHooks ports() {
-        return new PortHooks(links, attacher.control(), guests, endpoints, fromPort);
+        return new PortHooks(links, attacher, guests, endpoints, fromPort);
     }
 
     /** The bypass for the frames that are left to user space; idle until {@link #attachTap}. */

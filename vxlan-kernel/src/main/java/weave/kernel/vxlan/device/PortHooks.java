@@ -1,9 +1,9 @@
 package weave.kernel.vxlan.device;
 
+import weave.kernel.attach.ProgramAttacher;
 import weave.kernel.endpoint.AttachedPrograms;
 import weave.kernel.link.Link;
 import weave.kernel.link.Links;
-import weave.kernel.tc.TrafficControl;
 import weave.linux.bpf.BpfProgram;
 
 /**
@@ -14,7 +14,7 @@ import weave.linux.bpf.BpfProgram;
  */
 record PortHooks(
         Links links,
-        TrafficControl control,
+        ProgramAttacher attacher,
         GuestPrograms guests,
         AttachedPrograms endpoints,
         BpfProgram program) {
@@ -40,11 +40,11 @@ record PortHooks(
 
     /** The endpoint programs that a port has. */
     AttachedPrograms.Guard guard(Link port) {
-        return endpoints.guard(port);
+        return endpoints.guard(port, attacher);
     }
 
     /** Reads the qdiscs and packet sockets of all links. */
     Surroundings surroundings() {
-        return Surroundings.now(control);
+        return Surroundings.now(attacher.control());
     }
 }

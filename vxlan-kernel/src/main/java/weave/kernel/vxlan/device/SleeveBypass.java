@@ -67,7 +67,7 @@ public final class SleeveBypass implements BridgeBypass, AutoCloseable {
         tap.attach(tapLink, guests, guard);
         AttachedPrograms endpoints = new AttachedPrograms();
         opened.push(endpoints::close);
-        PortHooks hooks = new PortHooks(links, attacher.control(), guests, endpoints, program);
+        PortHooks hooks = new PortHooks(links, attacher, guests, endpoints, program);
         controls = new PortControls(hooks);
         ports = new BridgePorts(bridge, tapName, hooks, List.of(tap), refusals, controls);
         opened.push(ports::close);
