@@ -298,17 +298,22 @@ install_promtool() (
 )
 
 # For the tests beside firewalls and a resolver, which install these packages only in their own machines:
-# here that would start them and replace resolv.conf. The folder also has their missing dependencies.
+# here that would start them and replace resolv.conf. The folder also has their missing dependencies, and
+# in firewalld-2 the version of Debian 13.
 download_host_software() (
     folder=$CACHE/host-software
     request=(install --reinstall --no-install-recommends firewalld ufw systemd-resolved)
     installed=$(dpkg-query -W | cksum)
-    [ "$(cat "$folder/complete" 2>/dev/null)" != "$installed" ] || exit 0
+    [ "$(cat "$folder/complete" 2>/dev/null)" != "$installed" ] || [ ! -d "$folder/firewalld-2" ] || exit 0
     say "downloading firewalld, ufw and systemd-resolved from Debian"
     patiently "reading the lists of packages" read_package_lists
     rm -rf "$folder" && mkdir -p "$folder/partial" || exit
     patiently downloading apt_quietly -o APT::Sandbox::User=root -o "Dir::Cache::archives=$folder" \
         --download-only "${request[@]}" || die "apt-get could not download firewalld, ufw and systemd-resolved"
+    . "$top/tools/src/debian.sh"
+    use_debian "$(native_architecture)" "${DEBIAN_13[@]}"
+    mkdir "$folder/firewalld-2" && cd "$folder/firewalld-2" || exit
+    debian_apt apt-get download firewalld python3-firewall || die "apt-get could not download Debian 13's firewalld"
     echo "$installed" >"$folder/complete"
 )
 

@@ -104,7 +104,8 @@ quick_start_beside() {
 # The distributions that use rpm run these two. firewalld does not start if a zone names a missing service.
 rpm_beside_defaults() {
     quick_start_beside 'rpm -i --nodeps /var/tmp/weaved.rpm' before firewalld NetworkManager
-    on host1 'rpm --reinstall --nodeps /var/tmp/weaved.rpm; [ ! -e /etc/firewalld/services/weaved.xml ]'
+    on host1 'firewall-cmd --permanent --add-service=weaved
+        rpm --reinstall --nodeps /var/tmp/weaved.rpm; [ ! -e /etc/firewalld/services/weaved.xml ]'
     expect_tcp
     on host1 "rpm -e weaved; ${SOFTWARE[restart_firewalld]}
         sh /var/lib/weave/programs/purge; ${SOFTWARE[restart_firewalld]}"

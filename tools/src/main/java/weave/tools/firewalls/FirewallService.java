@@ -37,7 +37,7 @@ import weave.tools.support.task.Task;
 public final class FirewallService implements Service {
     public static final String NAME = "host firewall";
 
-    /** The port that the firewalld service and the ufw profile of the package open. */
+    /** The port that the ufw profile of the package opens. */
     static final int MESH_PORT = 6783;
 
     private static final Logger LOG = System.getLogger("weaved.host");
@@ -63,8 +63,8 @@ public final class FirewallService implements Service {
     /** The host at the last complete run; null before it. */
     private Inputs seen;
 
-    /** The bridge's zone when firewalld was last left as it is; null if it must be asked. */
-    private String settledZone;
+    /** The bridge's binding when firewalld was last left as it is; null if it must be asked. */
+    private Binding settled;
 
     private long resumeNanos = System.nanoTime();
     private boolean hasNewFiles;
@@ -84,6 +84,11 @@ public final class FirewallService implements Service {
             int dnsPort,
             Optional<Cidr> range,
             Optional<Cidr> ipv6Block) {}
+
+    /**
+     * @param isElsewhere whether the permanent configuration has the bridge in another zone
+     */
+    private record Binding(String zone, boolean isElsewhere) {}
 
     private record Inputs(
             long nftables,
@@ -111,7 +116,7 @@ public final class FirewallService implements Service {
         List<String> left = new ArrayList<>();
         try (ActiveFirewalls active = new ActiveFirewalls()) {
             FirewalldZone zone = new FirewalldZone(node);
-            left.addAll(zone.remove(zone.isOwned() && active.firewalld().isPresent()));
+            left.addAll(zone.remove(zone.isOwned() ? active.firewalld() : Optional.empty()));
             UfwDnsRules ufw = ufwRules(HostState.KERNEL, node);
             active.filter().filter(ufw::areIn).ifPresent(_ -> left.addAll(ufw.remove()));
         } catch (IOException e) {
@@ -234,7 +239,7 @@ public final class FirewallService implements Service {
     private void configureFirewalld(ActiveFirewalls active) throws IOException {
         Optional<FirewalldFindings> running = active.firewalld().map(this::firewalld);
         if (!settings.configures) {
-            zone.remove(running.isPresent()).forEach(line -> LOG.log(Level.WARNING, line));
+            zone.remove(active.firewalld()).forEach(line -> LOG.log(Level.WARNING, line));
             return;
         }
         if (FirewalldZone.isSupported()) {
@@ -245,26 +250,31 @@ public final class FirewallService implements Service {
             hasNewFiles = false;
         }
         if (running.isEmpty()) {
-            settledZone = null;
+            settled = null;
         } else if (settings.ipv6Block.isPresent() && !hasIpv6Route(settings, host.snapshot())) {
             addIpv6Route(settings.ipv6Block.get());
         }
     }
 
-    private void activateZone(FirewalldFindings running) {
-        String current = running.zoneOf(settings.node().bridge());
+    private void activateZone(FirewalldFindings running) throws IOException {
         if (running.isZoneInEffect() && !hasNewFiles) {
-            settledZone = null;
+            settled = null;
             reloadObstacle = Optional.empty();
-        } else if (hasNewFiles || !current.equals(settledZone)) {
-            reloadObstacle = zone.activate(hasNewFiles);
+            return;
+        }
+        Binding current = binding(running);
+        if (hasNewFiles || !current.equals(settled)) {
+            reloadObstacle =
+                    zone.activate(hasNewFiles, running.rules(), current.zone, settings.dnsPort);
             try (ActiveFirewalls after = new ActiveFirewalls()) {
-                settledZone =
-                        after.firewalld()
-                                .map(rules -> firewalld(rules).zoneOf(settings.node().bridge()))
-                                .orElse(null);
+                Optional<Ruleset> rules = after.firewalld();
+                settled = rules.isPresent() ? binding(firewalld(rules.get())) : null;
             }
         }
+    }
+
+    private Binding binding(FirewalldFindings running) throws IOException {
+        return new Binding(running.zoneOf(settings.node().bridge()), zone.isBoundElsewhere());
     }
 
     static boolean hasIpv6Route(Settings settings, HostSnapshot now) {

@@ -2,7 +2,6 @@ package weave.tools.firewalls;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,15 +11,18 @@ import java.util.stream.Collectors;
 import weave.gossip.ipam.Cidr;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.Finding.Severity;
+import weave.tools.daemon.findings.Reasons;
+import weave.tools.firewalls.verdict.FirewalldRuleset;
 import weave.tools.firewalls.verdict.Packet;
 import weave.tools.firewalls.verdict.Ruleset;
 import weave.tools.host.firewall.IpFamily;
 
 /** What firewalld blocks, with the steps that allow it. */
 record FirewalldFindings(FirewallService.Settings settings, FirewalldZone zone, Ruleset rules) {
-    private static final Path SERVICE = Path.of("/usr/lib/firewalld/services/weaved.xml");
     private static final String PERMANENT = "firewall-cmd --permanent ";
-    private static final String RELOAD = " && firewall-cmd --reload";
+
+    /** With {@code StrictForwardPorts=yes}, it rejects what firewalld's own DNAT has not caused. */
+    private static final String STRICT_CHAIN = "FORWARD_dnat";
 
     /** A zone's chain precedes its subchains; those of policies may come first. */
     private static final Pattern ZONE_CHAIN =
@@ -39,7 +41,10 @@ record FirewalldFindings(FirewallService.Settings settings, FirewalldZone zone, 
     /** Whether our zone and its policy apply to the bridge. */
     boolean isZoneInEffect() {
         return zoneOf(bridge()).equals(zone.name())
-                && rules.verdict(packet(bridge(), NeededTraffic.OTHER_LINK)).chains().stream()
+                && rules
+                        .verdict(packet(bridge(), NeededTraffic.OTHER_LINK))
+                        .chains()
+                        .stream()
                         .anyMatch(chain -> chain.endsWith(zone.policy()));
     }
 
@@ -73,7 +78,35 @@ record FirewalldFindings(FirewallService.Settings settings, FirewalldZone zone, 
             String where = " on " + link + ", which is in the zone " + zoneOf(link);
             findings.add(blocked.ports(closed, where, opening(zoneOf(link), closed)));
         }
+        // Nothing is forwarded to containers unless the host has an address among them. With the
+        // iptables backend, the daemon's accepting rules precede the chain.
+        if (!traffic.outbound().isEmpty()
+                && rules instanceof FirewalldRuleset
+                && rules.hasChain(STRICT_CHAIN)) {
+            findings.add(strictForwardPorts());
+        }
         return findings;
+    }
+
+    /** Outside Kubernetes the setting may be deliberate, and nothing may be published. */
+    private Finding strictForwardPorts() {
+        boolean hasServices = settings.node().isKubernetesNode();
+        String edit =
+                "sed -i --follow-symlinks 's/^ *StrictForwardPorts *=.*/StrictForwardPorts=no/'"
+                        + " /etc/firewalld/firewalld.conf; ";
+        return new Finding(
+                Reasons.FIREWALL_BLOCKS_CONTAINERS,
+                hasServices ? Severity.FAIL : Severity.WARN,
+                "StrictForwardPorts",
+                "firewalld has StrictForwardPorts=yes, so it rejects connections to "
+                        + (hasServices ? "services and " : "")
+                        + "published ports of containers, except to its own forward ports",
+                "on the host, " + ReloadDamage.remedy(rules, edit, ""));
+    }
+
+    /** Changes the runtime and the permanent configuration, so that no reload is needed. */
+    private static String inBoth(String options) {
+        return "run firewall-cmd " + options + " && " + PERMANENT + options;
     }
 
     private String opening(String uplinkZone, List<Packet> closed) {
@@ -81,20 +114,18 @@ record FirewalldFindings(FirewallService.Settings settings, FirewalldZone zone, 
                 closed.stream()
                         .map(one -> "--add-port=" + one.port() + "/" + one.protocolName())
                         .collect(Collectors.joining(" "));
-        boolean hasService =
-                settings.node().port() == FirewallService.MESH_PORT && Files.exists(SERVICE);
-        String options = hasService ? "--add-service=weaved" : ports;
-        return "run " + PERMANENT + "--zone=" + uplinkZone + " " + options + RELOAD;
+        return inBoth("--zone=" + uplinkZone + " " + ports);
     }
 
     private String remedy(NeededTraffic traffic, Optional<String> obstacle) throws IOException {
         if (!FirewalldZone.isSupported() || settings.node().isKubernetesNode()) {
-            return "on the host, run " + manualSteps(traffic);
+            return "on the host, " + manualSteps(traffic);
         }
-        if (obstacle.isPresent()) {
-            return "firewalld's runtime and permanent configuration differ (%s), so weaved did not"
+        if (obstacle.isPresent() && !zone.isBoundElsewhere()) {
+            return "weaved did not reload firewalld, because %s; save the runtime settings that you"
                             .formatted(obstacle.get())
-                    + " reload it; save what you need, then run firewall-cmd --reload";
+                    + " need, then "
+                    + ReloadDamage.remedy(rules, "", "");
         }
         if (settings.configures() && !Files.exists(zone.zoneFile())) {
             return "the zone " + zone.name() + " is missing: see why weaved cannot create it";
@@ -111,7 +142,10 @@ record FirewalldFindings(FirewallService.Settings settings, FirewalldZone zone, 
                             + " && systemctl restart weaved"
                     : flag;
         }
-        String move = "run " + PERMANENT + binding() + RELOAD;
+        // The daemon binds a bridge that has no zone at runtime.
+        String move =
+                "run %s%s && firewall-cmd --zone=%s --remove-interface=%s"
+                        .formatted(PERMANENT, binding(), current, bridge());
         if (settings.configures()) {
             return move;
         }
@@ -141,9 +175,9 @@ record FirewalldFindings(FirewallService.Settings settings, FirewalldZone zone, 
         Optional<Cidr> unrouted =
                 settings.ipv6Block()
                         .filter(_ -> !traffic.bridged().stream().allMatch(Packet::hasReversePath));
-        return steps.stream().map(step -> PERMANENT + step).collect(Collectors.joining("; "))
-                + RELOAD
-                + unrouted.map(block -> " && ip route add " + block + " dev " + bridge())
-                        .orElse("");
+        return ReloadDamage.remedy(
+                rules,
+                steps.stream().map(step -> PERMANENT + step + "; ").collect(Collectors.joining()),
+                unrouted.map(block -> "; ip route add " + block + " dev " + bridge()).orElse(""));
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import weave.tools.host.firewall.FirewallException;
@@ -16,7 +17,8 @@ import weave.tools.host.firewall.FirewallException;
 /**
  * Reloads firewalld, which is the only way to add or remove a zone, without changing what else it
  * allows. A reload discards the runtime configuration, so the settings that zones and policies have
- * only there are added again. Any other difference from the permanent one prevents the reload.
+ * only there are added again. Any other difference from the permanent one prevents the reload, as
+ * does a rule of another program that it would erase.
  */
 final class FirewalldReload {
     private static final Logger LOG = System.getLogger("weaved.host");
@@ -49,6 +51,7 @@ final class FirewalldReload {
 
     private final FirewallCmd cmd;
     private final Set<String> ownScopes;
+    private final Supplier<Optional<String>> damage;
 
     /**
      * @param scope such as {@code --zone=public}
@@ -72,18 +75,30 @@ final class FirewalldReload {
      */
     private record Differences(Optional<String> obstacle, List<Setting> added) {}
 
-    /** The zone and the policy of these names take their permanent settings. */
-    FirewalldReload(FirewallCmd cmd, String zone, String policy) {
+    /**
+     * The zone and the policy of these names take their permanent settings.
+     *
+     * @param damage as {@link ReloadDamage#find}
+     */
+    FirewalldReload(
+            FirewallCmd cmd, String zone, String policy, Supplier<Optional<String>> damage) {
+        this.damage = damage;
         this.cmd = cmd;
         this.ownScopes = Set.of("--zone=" + zone, "--policy=" + policy);
     }
 
     /**
-     * @return the difference that has prevented the reload; empty after a reload
+     * @return what has prevented the reload; empty after a reload
      */
     Optional<String> run() {
         Differences differences = FirewallCmd.retryingRaces(this::compare);
-        if (differences.obstacle.isEmpty()) {
+        // The other programs' rules are read last, because they may change at any time.
+        Optional<String> obstacle =
+                differences
+                        .obstacle
+                        .map(one -> "its runtime and permanent configuration differ in " + one)
+                        .or(damage);
+        if (obstacle.isEmpty()) {
             try {
                 cmd.run("--reload");
             } finally {
@@ -91,7 +106,7 @@ final class FirewalldReload {
                 restore(differences.added);
             }
         }
-        return differences.obstacle;
+        return obstacle;
     }
 
     private Differences compare() {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import weave.tools.daemon.config.NodeConfig;
+import weave.tools.firewalls.verdict.Ruleset;
 import weave.tools.host.firewall.Commands;
 import weave.tools.host.firewall.FirewallException;
 import weave.tools.support.AtomicFile;
@@ -199,22 +200,44 @@ final class FirewalldZone {
     }
 
     /**
-     * Makes the running firewalld use the zone for the bridge, unless that is in another zone.
+     * Makes the running firewalld use the zone for the bridge, unless that is in another zone. If
+     * that needs a reload which would lose something, the bridge gets {@link InterimRules}.
      *
      * @param isNew whether the files have changed since firewalld read them
-     * @return the difference that has prevented a necessary reload
+     * @param current the zone that the bridge's packets enter
+     * @return what has prevented a necessary reload
      */
-    Optional<String> activate(boolean isNew) {
+    Optional<String> activate(boolean isNew, Ruleset rules, String current, int dnsPort)
+            throws IOException {
         if (isNew || !cmd.words("--get-policies").contains(policy())) {
             Optional<String> obstacle = reload();
             if (obstacle.isPresent()) {
-                return obstacle;
+                return Optional.of(obstacle.get() + standIn(rules, current, dnsPort));
             }
         }
         if (!hasActiveZone()) {
             cmd.run("--zone=" + name(), "--add-interface=" + bridge);
         }
         return Optional.empty();
+    }
+
+    /** Returns why there are no interim rules, as the end of a sentence. */
+    private String standIn(Ruleset rules, String current, int dnsPort) throws IOException {
+        if (isBoundElsewhere() || hasActiveZone()) {
+            interimRules().remove(rules);
+            return "";
+        }
+        Optional<String> refusal = interimRules().install(rules, current, dnsPort);
+        if (refusal.isEmpty()) {
+            LOG.log(
+                    Level.INFO,
+                    "firewalld: temporary rules replace the zone " + name() + " until a reload");
+        }
+        return refusal.map(why -> ", and " + why).orElse("");
+    }
+
+    private InterimRules interimRules() {
+        return new InterimRules(bridge, name() + "-interim");
     }
 
     private boolean hasActiveZone() {
@@ -225,23 +248,28 @@ final class FirewalldZone {
     }
 
     private Optional<String> reload() {
-        Optional<String> obstacle = new FirewalldReload(cmd, name(), policy()).run();
-        if (obstacle.isEmpty()) {
-            LOG.log(Level.INFO, "firewalld: reloaded for the zone " + name());
-        }
+        Optional<String> obstacle =
+                new FirewalldReload(cmd, name(), policy(), () -> ReloadDamage.find(cmd)).run();
+        LOG.log(
+                Level.INFO,
+                obstacle.map(why -> "firewalld: not reloaded, because " + why)
+                        .orElse("firewalld: reloaded for the zone " + name()));
         return obstacle;
     }
 
     /**
      * Removes zone and policy, if this daemon has created them.
      *
+     * @param running firewalld's rules, if it runs
      * @return what is left, a line each
      * @throws FirewallException if firewalld refuses
      */
-    List<String> remove(boolean isRunning) throws IOException {
+    List<String> remove(Optional<Ruleset> running) throws IOException {
         if (!isOwned()) {
             return List.of();
         }
+        boolean isRunning = running.isPresent();
+        running.ifPresent(interimRules()::remove);
         // firewalld does not start if a policy names a zone that does not exist.
         List<Path> users = othersNaming(POLICIES, "gress-zone", name());
         if (!users.isEmpty()) {

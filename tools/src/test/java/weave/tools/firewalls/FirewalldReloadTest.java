@@ -36,6 +36,8 @@ class FirewalldReloadTest {
     /** The errors with which the next runs of a command fail. */
     private final Map<String, Queue<String>> errors = new HashMap<>();
 
+    private Optional<String> damage = Optional.empty();
+
     private void fail(String command, int times, String error) {
         errors.put(command, new ArrayDeque<>(Collections.nCopies(times, error)));
     }
@@ -53,7 +55,19 @@ class FirewalldReloadTest {
                     }
                     return answers.getOrDefault(command, "");
                 };
-        return new FirewalldReload(cmd, "weaved", "weaved-out").run();
+        return new FirewalldReload(cmd, "weaved", "weaved-out", () -> damage).run();
+    }
+
+    private static Optional<String> differenceIn(String setting) {
+        return Optional.of("its runtime and permanent configuration differ in " + setting);
+    }
+
+    @Test
+    void shouldNotReloadWhenThatWouldEraseAnotherProgramsRule() {
+        damage = Optional.of("a reload would erase the iptables chain INPUT");
+
+        assertEquals(damage, reload());
+        assertEquals(List.of(), changes);
     }
 
     @Test
@@ -123,7 +137,7 @@ class FirewalldReloadTest {
     void shouldNotReloadWhenAServiceIsClosedOnlyAtRuntime() {
         answers.put("--list-all-zones", PUBLIC.formatted("", "", "no", ""));
 
-        assertEquals(Optional.of("zone public, services ssh"), reload());
+        assertEquals(differenceIn("zone public, services ssh"), reload());
         assertEquals(List.of(), changes);
     }
 
@@ -132,10 +146,10 @@ class FirewalldReloadTest {
         answers.put("--get-ipsets", "banned\n");
         answers.put("--permanent --get-ipsets", "banned\n");
         answers.put("--ipset=banned --get-entries", "203.0.113.7\n");
-        assertEquals(Optional.of("ipset banned"), reload());
+        assertEquals(differenceIn("ipset banned"), reload());
 
         answers.put("--direct --get-all-rules", "ipv4 filter INPUT 0 -j DROP\n");
-        assertEquals(Optional.of("direct rules"), reload());
+        assertEquals(differenceIn("direct rules"), reload());
         assertEquals(List.of(), changes);
     }
 }

@@ -19,6 +19,19 @@ final class FirewalledHosts implements AutoCloseable {
     static final String START_UFW = "ufw --force enable; ";
     static final Duration PATIENCE = Duration.ofSeconds(90);
 
+    /** Two containers; the first has DNS and a default route, the second and "outside" serve. */
+    static final String ATTACH =
+            """
+            ip netns add one; ip netns add two
+            weave attach --resolv-conf -h one.weave.local one
+            weave attach -h two.weave.local two
+            ip -n one route replace default via $(weave expose | cut -d' ' -f1)
+            """
+                    + serve("two")
+                    + serve("outside");
+
+    static final String TRAFFIC = fetch("one", "two.weave.local") + fetch("one", "198.51.100.2");
+
     private static final String INSTALL_SOFTWARE =
             """
             printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
@@ -54,7 +67,7 @@ final class FirewalledHosts implements AutoCloseable {
         Machine machine = Machine.boot(Files.createDirectory(folder.resolve("host" + number)));
         machines.add(machine);
         machine.copy(built, "/var/tmp/weaved.deb");
-        for (Path file : packages()) {
+        for (Path file : packages("")) {
             machine.copy(file, "/tmp/" + file.getFileName());
         }
         machine.run(INSTALL_SOFTWARE + ADD_OUTSIDE);
@@ -73,14 +86,23 @@ final class FirewalledHosts implements AutoCloseable {
         return machine;
     }
 
-    private static List<Path> packages() throws IOException {
+    /** Replaces firewalld with version 2.3 of Debian 13, which needs nothing newer to run. */
+    static void installFirewalld2(Machine machine) throws IOException, InterruptedException {
+        machine.run("rm /tmp/*.deb");
+        for (Path file : packages("firewalld-2")) {
+            machine.copy(file, "/tmp/" + file.getFileName());
+        }
+        machine.run("dpkg -i --force-unsafe-io --force-depends /tmp/*.deb; systemctl stop firewalld");
+    }
+
+    private static List<Path> packages(String subfolder) throws IOException {
         String home = System.getenv().getOrDefault("HOME", "/root");
         String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", home + "/.cache");
         Path software = Path.of(cache, "weaved", "host-software");
         assertTrue(
                 Files.exists(software.resolve("complete")),
                 software + " is missing: tools/check downloads it");
-        try (Stream<Path> files = Files.list(software)) {
+        try (Stream<Path> files = Files.list(software.resolve(subfolder))) {
             return files.filter(file -> file.toString().endsWith(".deb")).toList();
         }
     }
@@ -113,6 +135,35 @@ final class FirewalledHosts implements AutoCloseable {
 
     static void awaitNoFinding(Machine machine) {
         Await.until(() -> findings(machine), PATIENCE, () -> findings(machine).isEmpty());
+    }
+
+    /** Returns the first finding about a firewall that contains the text. */
+    static String awaitFinding(Machine machine, String text) {
+        String[] found = new String[1];
+        Await.until(
+                () -> text + " in: " + findings(machine),
+                PATIENCE,
+                () -> {
+                    found[0] = finding(machine, text);
+                    return !found[0].isEmpty();
+                });
+        return found[0];
+    }
+
+    static String finding(Machine machine, String text) {
+        return findings(machine).lines().filter(line -> line.contains(text)).findFirst().orElse("");
+    }
+
+    /** Does what the finding says, and waits until it is gone. */
+    static void follow(Machine machine, String text) {
+        String finding = awaitFinding(machine, text);
+        if (finding.contains("add the line --configure-firewall to /etc/weave/weaved.conf")) {
+            machine.run(
+                    "echo --configure-firewall >>/etc/weave/weaved.conf; systemctl restart weaved");
+        } else {
+            machine.run(finding.substring(finding.indexOf(" run ") + 5, finding.lastIndexOf(" [")));
+        }
+        Await.until(() -> findings(machine), PATIENCE, () -> finding(machine, text).isEmpty());
     }
 
     static void assertFails(Machine machine, String commands) {

@@ -2,15 +2,17 @@ package weave.tools.packaged;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static weave.tools.packaged.FirewalledHosts.ATTACH;
 import static weave.tools.packaged.FirewalledHosts.INSTALL;
-import static weave.tools.packaged.FirewalledHosts.PATIENCE;
 import static weave.tools.packaged.FirewalledHosts.START_FIREWALLD;
 import static weave.tools.packaged.FirewalledHosts.START_UFW;
+import static weave.tools.packaged.FirewalledHosts.TRAFFIC;
 import static weave.tools.packaged.FirewalledHosts.assertFails;
 import static weave.tools.packaged.FirewalledHosts.await;
+import static weave.tools.packaged.FirewalledHosts.awaitFinding;
 import static weave.tools.packaged.FirewalledHosts.awaitNoFinding;
-import static weave.tools.packaged.FirewalledHosts.fetch;
-import static weave.tools.packaged.FirewalledHosts.findings;
+import static weave.tools.packaged.FirewalledHosts.finding;
+import static weave.tools.packaged.FirewalledHosts.follow;
 import static weave.tools.packaged.FirewalledHosts.serve;
 
 import java.nio.file.Path;
@@ -20,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import weave.testkit.Await;
 import weave.testkit.Privileged;
 import weave.testkit.Soak;
 
@@ -31,17 +32,6 @@ class HostFirewallIT {
     private static final String CONTAINERS = "FirewallBlocksContainers";
     private static final String MESH = "FirewallBlocksMesh";
     private static final String WITHOUT_FLAG = "mkdir /etc/weave; : >/etc/weave/weaved.conf; ";
-    private static final String ATTACH =
-            """
-            ip netns add one; ip netns add two
-            weave attach --resolv-conf -h one.weave.local one
-            weave attach -h two.weave.local two
-            ip -n one route replace default via $(weave expose | cut -d' ' -f1)
-            """
-                    + serve("two")
-                    + serve("outside");
-    private static final String TRAFFIC =
-            fetch("one", "two.weave.local") + fetch("one", "198.51.100.2");
 
     private FirewalledHosts hosts;
     private Machine host;
@@ -62,7 +52,7 @@ class HostFirewallIT {
     @Test
     void shouldClearTheFindingsOfFirewalldWhenTheirRemediesAreFollowed() {
         host.run(WITHOUT_FLAG + START_FIREWALLD + INSTALL + ATTACH);
-        awaitFinding("traffic from containers to other networks, DNS queries");
+        awaitFinding(host, "traffic from containers to other networks, DNS queries");
         // Debian's firewalld does not depend on the package that has nft.
         host.run("mv /usr/sbin/nft /tmp");
         await(host, "weave check --probe | grep 'fail .* to DNS .* install nftables'");
@@ -79,16 +69,16 @@ class HostFirewallIT {
                 "firewall-cmd --zone=public --list-all; firewall-cmd --zone=work --list-all";
         String before = host.run(others);
 
-        follow(CONTAINERS);
+        follow(host, CONTAINERS);
         await(host, TRAFFIC);
         assertEquals(before, host.run(others), "the runtime configuration has changed");
-        assertTrue(awaitFinding(MESH).contains("--zone=work"));
+        assertTrue(awaitFinding(host, MESH).contains("--zone=work"));
         host.run("firewall-cmd --runtime-to-permanent");
-        follow(MESH);
+        follow(host, MESH);
         awaitNoFinding(host);
 
         host.run(": >/etc/weave/weaved.conf; systemctl restart weaved");
-        awaitFinding(CONTAINERS);
+        awaitFinding(host, CONTAINERS);
         assertFails(host, "firewall-cmd --get-zones | grep weaved");
     }
 
@@ -99,10 +89,10 @@ class HostFirewallIT {
                 "for p in iptables ip6tables; do update-alternatives --set $p /usr/sbin/$p-%s; done"
                         .formatted(variant));
         host.run(WITHOUT_FLAG + INSTALL + ATTACH + "ufw default deny outgoing; " + START_UFW);
-        awaitFinding("ufw blocks DNS queries");
+        awaitFinding(host, "ufw blocks DNS queries");
         assertFails(host, TRAFFIC.replace("; ", " && ") + "true");
-        follow(CONTAINERS);
-        follow(MESH);
+        follow(host, CONTAINERS);
+        follow(host, MESH);
         awaitNoFinding(host);
         await(host, TRAFFIC);
 
@@ -110,7 +100,7 @@ class HostFirewallIT {
         host.run("ufw --force reset; ufw allow weaved; " + START_UFW);
         await(host, TRAFFIC);
         host.run("ufw deny 53");
-        follow(CONTAINERS);
+        follow(host, CONTAINERS);
         await(host, TRAFFIC);
         host.run(": >/etc/weave/weaved.conf; systemctl restart weaved");
         await(host, "! (iptables-save; ip6tables-save) | grep WEAVE-DNS");
@@ -126,14 +116,14 @@ class HostFirewallIT {
                         + START_FIREWALLD
                         + INSTALL
                         + ATTACH);
-        assertTrue(awaitFinding(CONTAINERS).contains("is in the zone work"));
-        follow(CONTAINERS);
-        follow(MESH);
+        assertTrue(awaitFinding(host, CONTAINERS).contains("is in the zone work"));
+        follow(host, CONTAINERS);
+        follow(host, MESH);
         await(host, TRAFFIC);
 
         host.run("firewall-cmd --permanent --zone=weaved --remove-service=dns");
         host.run("firewall-cmd --reload");
-        follow(CONTAINERS);
+        follow(host, CONTAINERS);
         await(host, TRAFFIC);
         host.run("firewall-cmd --zone=weaved --remove-interface=weave");
         await(host, "firewall-cmd --zone=weaved --query-interface=weave");
@@ -145,10 +135,8 @@ class HostFirewallIT {
     @Test
     void shouldNotReloadWhenThatWouldReopenAService() {
         host.run(START_FIREWALLD + "firewall-cmd --remove-service=ssh; " + INSTALL + ATTACH);
-        assertTrue(awaitFinding(CONTAINERS).contains("zone public, services ssh"));
-        assertFails(host, "firewall-cmd --query-service=ssh");
-        follow(CONTAINERS);
         await(host, TRAFFIC);
+        assertFails(host, "firewall-cmd --query-service=ssh");
     }
 
     @Test
@@ -173,8 +161,8 @@ class HostFirewallIT {
                 """
                         + START_FIREWALLD
                         + INSTALL);
-        follow(CONTAINERS);
-        follow(MESH);
+        follow(host, CONTAINERS);
+        follow(host, MESH);
         host.run(ATTACH);
         await(host, TRAFFIC);
         awaitNoFinding(host);
@@ -203,34 +191,6 @@ class HostFirewallIT {
                 host,
                 "docker run --rm --network=weave $(weave dns-args) busy"
                         + " busybox timeout 10 busybox wget -qO /dev/null http://two/file");
-        assertEquals("", finding(CONTAINERS));
-    }
-
-    private String awaitFinding(String text) {
-        String[] found = new String[1];
-        Await.until(
-                () -> text + " in: " + findings(host),
-                PATIENCE,
-                () -> {
-                    found[0] = finding(text);
-                    return !found[0].isEmpty();
-                });
-        return found[0];
-    }
-
-    private String finding(String text) {
-        return findings(host).lines().filter(line -> line.contains(text)).findFirst().orElse("");
-    }
-
-    /** Does what the finding says, and waits until it is gone. */
-    private void follow(String reason) {
-        String finding = awaitFinding(reason);
-        if (finding.contains("add the line --configure-firewall to /etc/weave/weaved.conf")) {
-            host.run(
-                    "echo --configure-firewall >>/etc/weave/weaved.conf; systemctl restart weaved");
-        } else {
-            host.run(finding.substring(finding.indexOf(" run ") + 5, finding.lastIndexOf(" [")));
-        }
-        Await.until(() -> findings(host), PATIENCE, () -> finding(reason).isEmpty());
+        assertEquals("", finding(host, CONTAINERS));
     }
 }

@@ -26,7 +26,12 @@ public final class FirewalldRuleset implements Ruleset, AutoCloseable {
     }
 
     public boolean exists() {
-        return !table.rules("filter_INPUT").isEmpty();
+        return hasChain("INPUT");
+    }
+
+    @Override
+    public boolean hasChain(String chain) {
+        return !table.rules("filter_" + chain).isEmpty();
     }
 
     /** Whether firewalld is rebuilding its table, during which another table drops all packets. */

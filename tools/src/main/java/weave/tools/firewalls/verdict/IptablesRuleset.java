@@ -17,6 +17,11 @@ public record IptablesRuleset(Function<IpFamily, SavedRules> tables) implements 
         return verdict(tables.apply(packet.family()), packet.hook(), packet);
     }
 
+    @Override
+    public boolean hasChain(String chain) {
+        return tables.apply(IpFamily.IPV4).chains().contains(chain);
+    }
+
     /** For any table, beginning at any chain. */
     public static Verdict verdict(SavedRules table, String first, Packet packet) {
         var evaluator = new RuleEvaluator(packet, _ -> Optional.empty());

@@ -69,7 +69,7 @@ public final class Commands {
      *
      * @param reason extracts it from stderr
      */
-    static String run(List<String> command, String input, UnaryOperator<String> reason) {
+    public static String run(List<String> command, String input, UnaryOperator<String> reason) {
         return run(command, input, TIMEOUT, reason);
     }
 

@@ -62,7 +62,7 @@ public record HostRules(
             " -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT";
     private static final String UNLESS_ESTABLISHED =
             " -m conntrack ! --ctstate RELATED,ESTABLISHED";
-    private static final String BLOCK_CONTROL_PORT =
+    static final String BLOCK_CONTROL_PORT =
             " -m comment --comment \"Block non-local access to Weave Net control port\" -j DROP";
 
     /** Docker's bridge and its address; empty for IPv6, whose rules cover all its addresses. */
