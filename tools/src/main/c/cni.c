@@ -5,10 +5,14 @@
  *
  *   runtime ── CNI_…, configuration on stdin ──▶ this ── POST /weave-net?CNI_… ──▶ weaved
  *           ◀── result on stdout, status 0 or 1 ──    ◀── 200 or an error ──
+ *
+ * Under the name loopback, the program is the plugin in loopback.c.
  */
 #include "delegate.h"
+#include "failure.h"
 #include "json.h"
 #include "kernel.h"
+#include "loopback.h"
 #include "plugin.h"
 #include "versions.h"
 
@@ -22,19 +26,9 @@ enum {
     /* The longest downtime of a daemon that is being replaced. */
     REPLACEMENT_SECONDS_MAX = 60,
 
-    FAILED = 1,
-    MESSAGE_MAX = 1000,
-
     /* HTTP statuses. */
     OK = 200,
-    ACCEPTED = 202,
-
-    /* Error codes of the specification. */
-    BAD_ENVIRONMENT = 4,
-    IO_FAILURE = 5,
-    BAD_CONFIGURATION = 7,
-    TRY_AGAIN_LATER = 11,
-    NOT_AVAILABLE = 50
+    ACCEPTED = 202
 };
 
 struct call {
@@ -73,21 +67,6 @@ static void build_target(struct call *call) {
         append(target, "=");
         append_encoded(target, variable_or_empty(call->environment, FORWARDED[i]));
     }
-}
-
-static int fail(int code, const char *message) {
-    char bytes[MESSAGE_MAX + 100];
-    struct text text = {bytes, sizeof bytes, 0, false};
-    append(&text, "{\"cniVersion\":\"1.0.0\",\"code\":");
-    append_number(&text, (unsigned long)code);
-    append(&text, ",\"msg\":\"");
-    for (; *message != 0; message++) {
-        bool is_plain = *message >= ' ' && *message <= '~' && *message != '"' && *message != '\\';
-        append_bytes(&text, is_plain ? message : "?", 1);
-    }
-    append(&text, "\"}\n");
-    write_all(STDOUT, text.bytes, text.length);
-    return FAILED;
 }
 
 /*
@@ -259,6 +238,9 @@ int run(int count, char **arguments, char **environment) {
         return print_versions();
     }
     const char *program = count > 0 ? base_name(arguments[0]) : "";
+    if (is_same(program, "loopback")) {
+        return run_loopback(call.command, variable_or_empty(environment, "CNI_NETNS"));
+    }
     call.environment = environment;
     call.delegate.environment = environment;
     call.is_ipam = is_same(program, "weave-ipam");

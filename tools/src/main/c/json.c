@@ -41,6 +41,13 @@ static bool accept(const char **next, const char *end, char delimiter) {
     return is_there;
 }
 
+bool is_json_object(struct span text) {
+    const char *next = text.bytes;
+    const char *end = text.bytes + text.length;
+    struct span item = read_item(&next, end);
+    return next == end && item.length >= 2 && item.bytes[0] == '{' && item.bytes[item.length - 1] == '}';
+}
+
 struct span json_member(struct span object, const char *name) {
     struct span found = {"", 0};
     const char *end = object.bytes + object.length;

@@ -72,6 +72,12 @@ bool is_regular_file(const char *path) {
             && (found[ITS_MODE] & TYPE_MASK) == REGULAR;
 }
 
+uint64_t inode_of(const char *path) {
+    enum { INODE = 0x100, ITS_NUMBER = 32 / 8 };
+    uint64_t found[256 / 8] = {0}; /* a struct statx */
+    return kernel_call(CALL_STATX, HERE, (long)path, 0, INODE, (long)found) == 0 ? found[ITS_NUMBER] : 0;
+}
+
 long write_all(int file, const char *bytes, size_t length) {
     size_t written = 0;
     while (written < length) {

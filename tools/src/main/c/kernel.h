@@ -16,7 +16,7 @@ enum {
     CALL_CLOCK_GETTIME = 228, CALL_EXIT_GROUP = 231, CALL_OPENAT = 257, CALL_MKDIRAT = 258,
     CALL_UNLINKAT = 263, CALL_RENAMEAT = 264, CALL_ACCESSAT = 269, CALL_STATX = 332,
     CALL_LSEEK = 8, CALL_CLONE = 56, CALL_WAIT4 = 61, CALL_DUP3 = 292, CALL_PIPE2 = 293,
-    CALL_MEMFD_CREATE = 319
+    CALL_MEMFD_CREATE = 319, CALL_IOCTL = 16, CALL_BIND = 49, CALL_SETNS = 308
 };
 
 static inline long kernel_call(long number, long a, long b, long c, long d, long e) {
@@ -36,7 +36,7 @@ enum {
     CALL_CLOCK_GETTIME = 113, CALL_SIGACTION = 134, CALL_GETPID = 172, CALL_SOCKET = 198,
     CALL_CONNECT = 203, CALL_SETSOCKOPT = 208, CALL_EXECVE = 221, CALL_STATX = 291,
     CALL_DUP3 = 24, CALL_PIPE2 = 59, CALL_LSEEK = 62, CALL_CLONE = 220, CALL_WAIT4 = 260,
-    CALL_MEMFD_CREATE = 279
+    CALL_MEMFD_CREATE = 279, CALL_IOCTL = 29, CALL_BIND = 200, CALL_SETNS = 268
 };
 
 static inline long kernel_call(long number, long a, long b, long c, long d, long e) {
@@ -74,6 +74,9 @@ int64_t seconds_since_written(const char *path);
 
 /* Follows symbolic links. */
 bool is_regular_file(const char *path);
+
+/* Follows symbolic links; 0 if that fails. */
+uint64_t inode_of(const char *path);
 
 /* Exits immediately. */
 __attribute__((noreturn)) void end(int status);

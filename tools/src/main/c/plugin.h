@@ -5,6 +5,8 @@
 #include "daemon.h"
 
 #define RUN_FOLDER "/run/weave"
+
+/* LoopbackPlugin.java and postrm recognise our programs, of any version, by this string. */
 #define PLUGIN_SOCKET RUN_FOLDER "/cni.sock"
 
 enum {

@@ -21,6 +21,11 @@ static long offset_in(struct span list, const char *version) {
     return -1;
 }
 
+bool is_version_from(struct span version, const char *oldest) {
+    return version.length == LENGTH && version.bytes[0] == '"'
+            && offset_in(KNOWN, version.bytes) >= offset_in(KNOWN, oldest);
+}
+
 static const char *first_version_with(const char *command) {
     if (is_same(command, "GC") || is_same(command, "STATUS")) {
         return "\"1.1.0\"";

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import weave.linux.process.ProgramResult;
 import weave.linux.process.ProgramResult.Ending;
 import weave.linux.process.ProgramRun;
+import weave.tools.daemon.findings.Finding;
 import weave.tools.support.AtomicFile;
 import weave.tools.support.FileTrouble;
 
@@ -61,6 +62,20 @@ public final class CniFiles {
                 installProgram(program, folder, name);
             }
         }
+    }
+
+    /**
+     * Supplies {@code loopback} in each folder, because a runtime may search only one of them.
+     *
+     * @param updates whether to replace our own copies of another version
+     * @return warnings about the folders where that failed
+     */
+    public List<Finding> supplyLoopback(Path program, boolean updates) {
+        List<Finding> problems = new ArrayList<>();
+        for (Path folder : programs) {
+            LoopbackPlugin.in(folder).supply(program, updates).ifPresent(problems::add);
+        }
+        return problems;
     }
 
     /** Writes nothing if the file is up to date, so its folder may then be read-only. */
@@ -204,8 +219,20 @@ public final class CniFiles {
                 .findFirst();
     }
 
-    private static boolean isProgram(Path file) {
+    static boolean isProgram(Path file) {
         return Files.isRegularFile(file) && Files.isExecutable(file);
+    }
+
+    /** Its target may still exist on the host, if the daemon runs in a container. */
+    static boolean isUnresolvedLink(Path file) {
+        return Files.isSymbolicLink(file) && !Files.exists(file);
+    }
+
+    Optional<Path> findUnresolvedLink(String plugin) {
+        return programs.stream()
+                .map(folder -> folder.resolve(plugin))
+                .filter(CniFiles::isUnresolvedLink)
+                .findFirst();
     }
 
     /** A runtime picks the newest listed version that it supports, so every plugin must too. */
@@ -231,15 +258,6 @@ public final class CniFiles {
             Thread.currentThread().interrupt();
             return "";
         }
-    }
-
-    /** A warning if the loopback plugin is missing: older containerd then starts no container. */
-    public Optional<String> missingPlugin() {
-        return find("loopback").isPresent()
-                ? Optional.empty()
-                : Optional.of(
-                        "there is no plugin loopback, which containerd before 2.0 needs: install"
-                                + " the standard plugins (Debian's containernetworking-plugins)");
     }
 
     /** A warning if another configuration sorts before ours: runtimes read only the first. */

@@ -31,6 +31,7 @@ final class CniInstaller implements AutoCloseable {
     private final ProgramSource program;
     private final Task task = new Task("cni files", this::run).every(INTERVAL);
     private boolean hasInstalledPrograms;
+    private boolean hasSuppliedLoopback;
     private boolean hasInstalledConfiguration;
     private volatile List<Finding> findings = List.of();
 
@@ -56,13 +57,16 @@ final class CniInstaller implements AutoCloseable {
     synchronized void run() {
         List<Finding> found = new ArrayList<>();
         installPrograms(found);
+        List<Finding> loopback = List.of();
         // A configuration without its plugin would make the node ready, and every pod fail.
         if (files.hasPrograms()) {
+            loopback = supplyLoopback();
             installConfiguration(found);
         }
         if (files.hasConfiguration() || found.isEmpty()) {
             found.addAll(new ConfigurationCheck(files).findings());
         }
+        found.addAll(loopback);
         found.stream()
                 .filter(one -> !findings.contains(one))
                 .forEach(one -> LOG.log(Level.WARNING, one.message() + ": " + one.remedy()));
@@ -76,10 +80,20 @@ final class CniInstaller implements AutoCloseable {
         hasInstalledPrograms = false;
         try {
             files.installPrograms(program.path());
-            files.missingPlugin().ifPresent(warning -> LOG.log(Level.WARNING, warning));
             hasInstalledPrograms = true;
         } catch (IOException failed) {
             found.add(writeFailure(Reasons.CNI_PLUGIN_NOT_INSTALLED, files.hasPrograms(), failed));
+        }
+    }
+
+    private List<Finding> supplyLoopback() {
+        try {
+            List<Finding> problems = files.supplyLoopback(program.path(), !hasSuppliedLoopback);
+            hasSuppliedLoopback = problems.isEmpty();
+            return problems;
+        } catch (IOException _) {
+            // The distribution is missing, which installPrograms has reported.
+            return List.of();
         }
     }
 

@@ -114,10 +114,18 @@ record ConfigurationCheck(CniFiles files) {
                         Reasons.HOST_PORTS_UNAVAILABLE,
                         PORTMAP,
                         "host ports do not work, because " + file + " does not chain portmap",
-                        (files.find(PORTMAP).isPresent()
-                                        ? "add portmap to it, with the capability portMappings"
-                                        : "install the standard CNI plugin portmap in "
-                                                + files.programFolders())
-                                + ", then recreate the containers that have host ports"));
+                        portmapRemedy() + ", then recreate the containers that have host ports"));
+    }
+
+    private String portmapRemedy() {
+        if (files.find(PORTMAP).isPresent()) {
+            return "add portmap to it, with the capability portMappings";
+        }
+        return files.findUnresolvedLink(PORTMAP)
+                .map(link ->
+                        "replace the link "
+                                + link
+                                + ", whose target weaved cannot see, with a copy")
+                .orElse("install the standard CNI plugin portmap in " + files.programFolders());
     }
 }

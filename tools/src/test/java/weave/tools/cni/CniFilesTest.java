@@ -106,13 +106,4 @@ class CniFilesTest {
 
         assertTrue(files.precedingConfiguration().orElseThrow().contains(other.toString()));
     }
-
-    @Test
-    void shouldSayWhatAWidespreadRuntimeLacks() throws IOException {
-        assertTrue(files.missingPlugin().orElseThrow().contains("no plugin loopback"));
-
-        install("loopback", "\"1.0.0\"");
-
-        assertFalse(files.missingPlugin().isPresent());
-    }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +99,78 @@ class CniInstallerTest {
 
         Files.delete(programs.resolve("portmap"));
         assertEquals("CniPluginMissing WARN", findingsAfterRun());
+    }
+
+    @Test
+    void shouldAskForACopyWhenPortmapLinksToAFolderThatIsNotMounted() throws IOException {
+        Path portmap = programs.resolve("portmap");
+        Files.delete(portmap);
+        Files.createSymbolicLink(portmap, programs.resolveSibling("k3s/portmap"));
+        assertEquals("HostPortsUnavailable WARN", findingsAfterRun());
+        String remedy = installer.findings().getFirst().remedy();
+        assertTrue(remedy.startsWith("replace the link " + portmap), remedy);
+
+        Files.delete(portmap);
+        install("portmap");
+        assertEquals("", findingsAfterRun());
+    }
+
+    @Test
+    void shouldUpdateItsLoopbackOnlyAtTheStartWhenAnotherVersionWroteIt() throws IOException {
+        String other = "another version that calls /run/weave/cni.sock";
+        install("loopback");
+        Path loopback = Files.writeString(programs.resolve("loopback"), other);
+        assertEquals("", findingsAfterRun());
+        assertEquals("current", Files.readString(loopback));
+
+        Files.writeString(loopback, other);
+        assertEquals("", findingsAfterRun());
+        assertEquals(other, Files.readString(loopback));
+        assertEquals("current", Files.readString(programs.resolve("weave-net")));
+
+        Files.delete(loopback);
+        assertEquals("", findingsAfterRun());
+        assertEquals("current", Files.readString(loopback));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "program, ''",
+        "link to our program, ''",
+        "dangling link, CniPluginMissing WARN",
+        "incomplete file, CniPluginMissing WARN",
+        "folder, CniPluginMissing WARN"
+    })
+    void shouldKeepLoopbackWhenItIsNotOurCopy(String kind, String expected) throws IOException {
+        Path loopback = programs.resolve("loopback");
+        Files.writeString(source, "/run/weave/cni.sock");
+        switch (kind) {
+            case "program" -> install("loopback");
+            case "link to our program" -> Files.createSymbolicLink(loopback, Path.of("weave-net"));
+            case "dangling link" -> Files.createSymbolicLink(loopback, Path.of("absent"));
+            case "incomplete file" -> Files.createFile(loopback);
+            default -> Files.createDirectory(loopback);
+        }
+        String attributes = "unix:ino,size,mode";
+        var before = Files.readAttributes(loopback, attributes, LinkOption.NOFOLLOW_LINKS);
+
+        assertEquals(expected, findingsAfterRun());
+        assertEquals(before, Files.readAttributes(loopback, attributes, LinkOption.NOFOLLOW_LINKS));
+        assertFalse(Files.exists(programs.resolve("absent")));
+        assertTrue(Files.exists(configuration));
+
+        Files.delete(loopback);
+        assertEquals("", findingsAfterRun());
+        assertEquals(-1, Files.mismatch(source, loopback));
+    }
+
+    @Test
+    void shouldReportBothWhenLoopbackIsUnusableAndTheConfigurationIsRemoved() throws IOException {
+        Files.createFile(programs.resolve("loopback"));
+        installer.run();
+        Files.delete(configuration);
+
+        assertEquals("CniConfigurationMissing FAIL, CniPluginMissing WARN", findingsAfterRun());
     }
 
     @Test

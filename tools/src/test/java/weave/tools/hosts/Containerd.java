@@ -150,6 +150,12 @@ final class Containerd implements AutoCloseable {
         return text(Cri.fields(Cri.fields(status).get(5)).get(1));
     }
 
+    /** The id of a pod's first process. */
+    String process(String id) throws IOException {
+        return Files.readString(
+                folder.resolve("state/io.containerd.runtime.v2.task/k8s.io/" + id + "/init.pid"));
+    }
+
     /** What the runtime says of itself, as kubelet asks; the texts in it can be read. */
     String status() throws IOException {
         return text(ask("Status", new Cri.Message()));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,29 @@ class CriIT {
             remote.awaitReaches(runtime.address(third));
         }
         assertFalse(one.get("/ip").contains("cni:"), one.get("/ip"));
+    }
+
+    /** As on k3s and RKE2 without their own network. */
+    @Tag(Sid.TAG)
+    @Test
+    void shouldStartPodsWhenTheHostHasNoStandardPlugins() throws IOException {
+        Host one = lab.host("one").keepMounts();
+        Path plugins = one.folder().resolve("bin");
+        Path configurations = one.folder().resolve("conf");
+        one.start("--setup-cni", "--cni-bin-dir=" + plugins, "--cni-conf-dir=" + configurations);
+        Await.until(
+                "the configuration is written",
+                Host.SOON,
+                () -> Files.exists(configurations.resolve("10-weave.conflist")));
+        String programs = Sid.USR.map(usr -> usr + "/bin").orElse("");
+
+        try (Containerd runtime = new Containerd(one, plugins, configurations, programs)) {
+            String pod = runtime.run("web-1", Map.of());
+
+            assertTrue(one.weave("ps").orFail().contains(runtime.address(pod)));
+            String namespace = "--net=/proc/" + runtime.process(pod) + "/ns/net";
+            one.run(List.of("nsenter", namespace, "ping", "-c1", "-W5", "127.0.0.1")).orFail();
+        }
     }
 
     /** containerd 2 asks for the state of the network whenever kubelet asks for its own. */

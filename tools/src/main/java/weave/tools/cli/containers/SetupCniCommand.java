@@ -20,6 +20,7 @@ import weave.tools.cli.command.CommandException;
 import weave.tools.cli.command.ExitStatus;
 import weave.tools.cli.command.Subcommand;
 import weave.tools.cni.CniFiles;
+import weave.tools.daemon.findings.Finding;
 import weave.tools.host.Distribution;
 import weave.tools.support.FileTrouble;
 
@@ -102,8 +103,14 @@ final class SetupCniCommand extends Subcommand {
         try {
             recordFolders();
             files.installPrograms(program);
+            for (Finding problem : files.supplyLoopback(program, true)) {
+                weave.complain(
+                        problem.message()
+                                + ": "
+                                + problem.remedy()
+                                + ", then run this command again");
+            }
             files.installConfiguration().forEach(out()::println);
-            files.missingPlugin().ifPresent(weave::complain);
             files.precedingConfiguration().ifPresent(weave::complain);
         } catch (FileSystemException refused) {
             throw new CommandException(cannotWrite(refused));
