@@ -99,9 +99,11 @@ class ChartIT {
         assertFalse(pod.toString().contains("/lib/modules"));
     }
 
-    @Test
-    void shouldAvoidTheServiceRangeWhenThePresetIsK3s() throws IOException {
-        JsonNode pod = pod(preset("k3s"), "--kube-version=v1.31.4+k3s1");
+    @ParameterizedTest
+    @CsvSource({"k3s, v1.31.4+k3s1", "rke2, v1.31.4+rke2r1"})
+    void shouldAvoidTheServiceRangeWhenThePresetIsK3sOrRke2(String name, String version)
+            throws IOException {
+        JsonNode pod = pod(preset(name), "--kube-version=" + version);
         assertEquals("10.42.0.0/16", variable(pod, "IPALLOC_RANGE"));
         assertEquals("1", variable(pod, "EXPECT_NPC"));
     }

@@ -122,7 +122,8 @@ public final class ClusterConfigCheck {
                 Reasons.SERVICE_RANGE_OVERLAPS,
                 subject.toString(),
                 "the pod range " + range + " overlaps the addresses of services, " + services,
-                "set IPALLOC_RANGE to another range before creating pods");
+                "set IPALLOC_RANGE to the cluster's pod CIDR (on k3s and RKE2, by default"
+                        + " 10.42.0.0/16) before creating pods");
     }
 
     private void compare(KubeadmNetworking networking, List<Finding> findings) {
