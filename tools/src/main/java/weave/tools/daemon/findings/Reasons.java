@@ -374,7 +374,8 @@ public final class Reasons {
 
     /**
      * Warn or fail: the plugin folder is read-only, full or {@code noexec}; a warning if an older
-     * plugin exists. After a remount, restart the daemon's pod.
+     * plugin exists, or only {@code loopback} is missing. After a remount, restart the daemon's
+     * pod.
      */
     public static final String CNI_PLUGIN_NOT_INSTALLED = "CniPluginNotInstalled";
 
@@ -399,7 +400,10 @@ public final class Reasons {
      */
     public static final String CNI_CONFIGURATION_SHADOWED = "CniConfigurationShadowed";
 
-    /** Warn: a chained or IPAM plugin is not in {@code --cni-bin-dir}. Install it. */
+    /**
+     * Warn: a chained or IPAM plugin is not in {@code --cni-bin-dir}. Install it. If {@code
+     * loopback} is unusable, delete it, and the daemon installs its own.
+     */
     public static final String CNI_PLUGIN_MISSING = "CniPluginMissing";
 
     /**
