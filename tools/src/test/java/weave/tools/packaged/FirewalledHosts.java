@@ -154,6 +154,10 @@ final class FirewalledHosts implements AutoCloseable {
         return findings(machine).lines().filter(line -> line.contains(text)).findFirst().orElse("");
     }
 
+    static String commandOf(String finding) {
+        return finding.substring(finding.indexOf(" run ") + 5, finding.lastIndexOf(" ["));
+    }
+
     /** Does what the finding says, and waits until it is gone. */
     static void follow(Machine machine, String text) {
         String finding = awaitFinding(machine, text);
@@ -161,7 +165,7 @@ final class FirewalledHosts implements AutoCloseable {
             machine.run(
                     "echo --configure-firewall >>/etc/weave/weaved.conf; systemctl restart weaved");
         } else {
-            machine.run(finding.substring(finding.indexOf(" run ") + 5, finding.lastIndexOf(" [")));
+            machine.run(commandOf(finding));
         }
         Await.until(() -> findings(machine), PATIENCE, () -> finding(machine, text).isEmpty());
     }

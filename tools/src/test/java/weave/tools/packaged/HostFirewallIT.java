@@ -11,6 +11,7 @@ import static weave.tools.packaged.FirewalledHosts.assertFails;
 import static weave.tools.packaged.FirewalledHosts.await;
 import static weave.tools.packaged.FirewalledHosts.awaitFinding;
 import static weave.tools.packaged.FirewalledHosts.awaitNoFinding;
+import static weave.tools.packaged.FirewalledHosts.commandOf;
 import static weave.tools.packaged.FirewalledHosts.finding;
 import static weave.tools.packaged.FirewalledHosts.follow;
 import static weave.tools.packaged.FirewalledHosts.serve;
@@ -123,6 +124,11 @@ class HostFirewallIT {
 
         host.run("firewall-cmd --permanent --zone=weaved --remove-service=dns");
         host.run("firewall-cmd --reload");
+        if (backend.equals("iptables")) {
+            // The daemon restores the files, but leaves their reload to the operator.
+            host.run(commandOf(awaitFinding(host, CONTAINERS)));
+            awaitFinding(host, "weaved did not reload firewalld");
+        }
         follow(host, CONTAINERS);
         await(host, TRAFFIC);
         host.run("firewall-cmd --zone=weaved --remove-interface=weave");
