@@ -55,6 +55,8 @@ chromium                        chromium            hosts
 chromedriver                    chromium-driver     hosts
 /lib/systemd/systemd            systemd             hosts
 skopeo                          skopeo              push
+jq                              jq                  logins
+pass                            pass                push-tests
 mmdebstrap                      mmdebstrap          releases
 lintian                         lintian             releases
 qemu-system-x86_64              qemu-system-x86     lab
@@ -83,6 +85,7 @@ CACHE=${XDG_CACHE_HOME:-${HOME:-/root}/.cache}/weaved
 UNPACKED_PROGRAMS=$CACHE/programs
 JDK_FEATURE_MIN=25
 JDK_PACKAGE=openjdk-25-jdk-headless
+JDK_FOLDERS=(/usr/lib/jvm /opt)
 # For the tests of the netavark plugin: Debian 12's Podman is too old for plugins. NetavarkIT reads these.
 PODMAN_VERSION=5.8.2
 NETAVARK_VERSION=1.17.2
@@ -185,27 +188,58 @@ use_right_programs() {
     done < <(needed_by "$@")
 }
 
-# Whether $1 is the home of a JDK (with a compiler) that is new enough, by its `release` file.
+# jdk_property HOME NAME: from its `release` file.
+jdk_property() { sed -n "s/^$2=\"\(.*\)\"/\1/p" "$1/release"; }
+
+# is_jdk HOME [amd64|arm64]: whether it has a compiler, is new enough, and is for glibc on that architecture,
+# by default this machine's.
 is_jdk() {
     local version
     [ -n "$1" ] && [ -x "$1/bin/javac" ] && [ -r "$1/release" ] || return 1
-    version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release")
+    [ "$(jdk_property "$1" LIBC)" != musl ] || return 1
+    case ${2:-$(native_architecture)}/$(jdk_property "$1" OS_ARCH) in
+        amd64/x86_64 | amd64/amd64 | arm64/aarch64 | */) ;;
+        *) return 1 ;;
+    esac
+    version=$(jdk_property "$1" JAVA_VERSION)
+    version=${version%%[^0-9]*}
     [ -n "$version" ] && [ "$version" -ge "$JDK_FEATURE_MIN" ]
+}
+
+# Prints the folders that may be JDKs.
+installed_jdks() {
+    local folder
+    for folder in "${JDK_FOLDERS[@]}"; do printf '%s\n' "$folder"/*; done
 }
 
 # Prints the home of the first JDK that will do: a wish of the caller first, then the usual places.
 find_jdk() {
-    local home javac
+    local home javac homes
     javac=$(command -v javac || true)
+    mapfile -t homes < <(installed_jdks)
     for home in "${WEAVED_JAVA_HOME:-}" "${JAVA_HOME:-}" \
-        "$([ -z "$javac" ] || dirname "$(dirname "$(readlink -f "$javac")")")" \
-        /usr/lib/jvm/* /opt/*; do
+        "$([ -z "$javac" ] || dirname "$(dirname "$(readlink -f "$javac")")")" "${homes[@]}"; do
         if is_jdk "$home"; then
             echo "$home"
             return 0
         fi
     done
     return 1
+}
+
+# Validates WEAVED_JDK_AMD64 and WEAVED_JDK_ARM64, which name the JDKs of the packages' runtimes, and makes
+# them absolute.
+check_named_jdks() {
+    local architecture name home
+    for architecture in amd64 arm64; do
+        name=WEAVED_JDK_${architecture^^}
+        [ -n "${!name:-}" ] || continue
+        home=$(realpath -m -- "${!name}")
+        is_jdk "$home" $architecture \
+            || die "$name: $home is not a JDK $JDK_FEATURE_MIN or later for Linux with glibc on $architecture:" \
+                "name the folder that has its bin/javac"
+        export "$name=$home"
+    done
 }
 
 apt_quietly() {
@@ -260,7 +294,7 @@ set_up() {
     export JAVA_HOME=$home
     # Maven's own libraries do what newer JDKs warn of.
     export MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${MAVEN_OPTS:-}"
-    say "JDK $(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$home/release") in $home"
+    say "JDK $(jdk_property "$home" JAVA_VERSION) in $home"
 }
 
 # install_from_conda_forge WHAT FOLDER PACKAGE=VERSION...: does nothing if the folder is complete. Fails if
@@ -275,6 +309,14 @@ install_from_conda_forge() {
     patiently downloading micromamba create -q -y -p "$folder" --override-channels -c conda-forge "$@" \
         || die "micromamba could not install $what"
     touch "$folder/complete"
+}
+
+# download_from_conda_forge FOLDER PLATFORM PACKAGE=VERSION=BUILD: without its dependencies. Leaves it installed
+# in FOLDER/prefix, and as published below FOLDER/packages.
+download_from_conda_forge() {
+    MAMBA_ROOT_PREFIX=$1/root CONDA_PKGS_DIRS=$1/packages MAMBA_REGISTER_ENVS=false \
+        micromamba create -q -y -p "$1/prefix" --override-channels -c conda-forge --no-deps --platform "$2" "$3" \
+        </dev/null >"$1/log" 2>&1 || { tail -n 5 "$1/log" >&2; return 1; }
 }
 
 install_podman() {
@@ -330,6 +372,7 @@ foreign_architecture() { [ "$(native_architecture)" = amd64 ] && echo arm64 || e
 
 # run_package_build MAVEN-ARGUMENT...: sets `version`.
 run_package_build() {
+    check_named_jdks
     version=$("$top/tools/src/main/build/version" "$(sed -n 's,^    <version>\(.*\)</version>,\1,p' "$top/pom.xml")")
     say "building weaved $version"
     (cd "$top" && patiently "building" mvn -B -q -DskipTests -Dspotless.check.skip=true -Ppackage \
@@ -355,9 +398,17 @@ build_packages() {
     if [ ! -f "${packages[0]}" ] || [ ! -f "${packages[1]}" ]; then die "the build left no packages"; fi
 }
 
-check_push_name() {
-    [[ $1 =~ ^[a-zA-Z0-9.-]+(:[0-9]+)?(/[a-z0-9._-]+)+:[a-zA-Z0-9._-]+$ ]] \
-        || refuse "--push wants REGISTRY/NAME:TAG, such as registry.example.org/weaved:0.2.0, not $1"
+# defer_glibc_report COMMAND...: makes the package build leave its report on glibc to report_glibc, and name this
+# command in the remedy.
+defer_glibc_report() { export WEAVED_BUILD_COMMAND=$*; }
+
+# report_glibc DEB...: says which distributions the packages just built exclude.
+report_glibc() {
+    local deb
+    for deb; do
+        deb=${deb##*_}
+        sed "s,^,$program: ," "$top/tools/target/stage/${deb%.deb}/glibc-report"
+    done
 }
 
 # For awk programs that read JUnit's reports: of(NAME) is the value of this XML attribute in the line, or empty.

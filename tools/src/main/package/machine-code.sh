@@ -45,5 +45,11 @@ check_machine_code() {
         [ $(($(od -An -tu2 -j18 -N2 "$file"))) = "${ELF_MACHINES[$machine]}" ] \
             || die "$file is not for $architecture"
     done
-    LC_ALL=C grep -haoP 'GLIBC_\K2\.\d+' "${binaries[@]}" | sort -uV | tail -n 1
+    glibc_needed_by "${binaries[@]}"
+}
+
+# glibc_needed_by FILE...: prints the newest version of glibc that these ELF files ask for. Packed relocations
+# have a version name without a number.
+glibc_needed_by() {
+    LC_ALL=C grep -haoP 'GLIBC_\K(2\.\d+|ABI_DT_RELR)' "$@" | sed 's/ABI_DT_RELR/2.36/' | sort -uV | tail -n 1
 }

@@ -15,9 +15,10 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code stage} checks before it makes a package for arm64. */
+/** What {@code stage} checks before it makes a package, and which glibc that needs. */
 class StageTest {
     private static final short X86_64 = 62;
     private static final short AARCH64 = 183;
@@ -30,7 +31,79 @@ class StageTest {
             check_machine_code "$PWD/root" "$PWD/jars"
             """;
 
+    /** On amd64 without micromamba, with JDKs that only have version names and are not linked. */
+    private static final String WITH_JDKS =
+            """
+            set -euo pipefail
+            program=stage source=$1/src/main/package home=$PWD jdk=$PWD/build
+            . "$1/setup.sh"; for part in runtime machine-code glibc; do . "$source/$part.sh"; done
+            unset WEAVED_JDK_AMD64 WEAVED_JDK_ARM64
+            JDK_FOLDERS=(opt) architecture=amd64 machine=x86_64 is_native=yes
+            arm64() { architecture=arm64 machine=aarch64 is_native=no; }
+            command() { [ "$2" != micromamba ] && builtin command "$@"; }
+            link_runtime() { echo "${1##*/}"; }
+            cached_runtime() { echo "${2##*/}"; }
+            say() { :; }
+            # jdk FOLDER ARCHITECTURE GLIBC [VERSION [LIBC]]
+            jdk() {
+                install -D /dev/null "$1/bin/javac"; mkdir -p "$1/lib/server"
+                touch "$1"/{bin/java,lib/lib{java,jli,net,nio}.so}
+                echo "GLIBC_$3" >"$1/lib/server/libjvm.so"
+                printf '%s="%s"\\n' OS_ARCH "$2" JAVA_VERSION "${4:-25.0.1}" LIBC "${5:-gnu}" \\
+                    >"$1/release"
+            }
+            sodium() { install -D <(echo "GLIBC_$1") "libexec/$machine/libsodium.so.26"; }
+            jdk build x86_64 2.38
+            """;
+
     @TempDir Path folder;
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    true | build
+                    jdk opt/old x86_64 2.17 | old
+                    jdk opt/old x86_64 2.17; jdk build x86_64 2.28 | build
+                    jdk opt/a aarch64 2.17; jdk opt/b x86_64 2.17 21.0.1 | build
+                    jdk opt/a x86_64 2.17 25 musl; jdk opt/b x86_64 ABI_DT_RELR | build
+                    jdk opt/old x86_64 2.17; WEAVED_JDK_AMD64=build | build
+                    arm64; jdk opt/a x86_64 2.17; jdk opt/b aarch64 2.17 | b
+                    arm64; jdk 'my jdk' aarch64 2.38; WEAVED_JDK_ARM64='my jdk' | my jdk
+                    """)
+    void shouldLinkFromTheNamedJdkOrOneForAnOldGlibcWhenThereIsOne(String setUp, String expected)
+            throws Exception {
+        assertEquals(expected, run(0, WITH_JDKS + setUp + "; check_named_jdks; make_runtime out"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "jdk x x86_64 2.17", "jdk x aarch64 2.17 21"})
+    void shouldFailWhenTheNamedJdkDoesNotFit(String setUp) throws Exception {
+        String said = run(1, WITH_JDKS + setUp + "; WEAVED_JDK_ARM64=x; check_named_jdks");
+
+        assertTrue(said.matches("stage: WEAVED_JDK_ARM64: /.*/x is not a JDK 25 .*"), said);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    sodium 2.14; describe_glibc 2.17 2.17 | 2.17, which excludes no current .*
+                    sodium 2.33; describe_glibc 2.33 2.17 | on Debian 11 .*micromamba.* run: build
+                    sodium 2.14; describe_glibc 2.35 2.35 | 2023 .*micromamba.* run: build
+                    arm64; sodium 2.17; describe_glibc 2.38 2.38 \
+                    | on Debian 11, RHEL 9, Amazon Linux 2023, Ubuntu 22.04, Debian 12 to build for \
+                    these, unpack Temurin.* aarch64 .* run: WEAVED_JDK_ARM64=/path/to/jdk build
+                    arm64; sodium 2.33; describe_glibc 2.38 2.38 | micromamba.*, unpack Temurin.*
+                    """)
+    void shouldNameExcludedDistributionsAndTheRemedyWhenAFileNeedsANewGlibc(
+            String call, String expected) throws Exception {
+        String said = run(0, WITH_JDKS + call + " build").replace('\n', ' ');
+
+        assertTrue(said.matches(".*" + expected), said);
+    }
 
     @ParameterizedTest
     @ValueSource(
