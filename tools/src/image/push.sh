@@ -23,10 +23,14 @@ check_push_name() {
 # copy_to_registry needs: `destination`, `registry`, `repository`, and `login_file`, which is empty for skopeo's own
 # choice.
 check_push() {
-    local reason refusal problem='' refused_file=''
+    local name reason refusal problem='' refused_file=''
     destination=$1 registry=${1%%/*} repository=${1%:*} login_file=''
     [[ $registry = *[.:]* || $registry = localhost ]] || registry=docker.io repository=docker.io/$repository
-    case $registry in index.docker.io | registry-1.docker.io) registry=docker.io repository=docker.io/${repository#*/} ;; esac
+    [[ ! $registry =~ ^(index|registry-1)\.docker\.io$ ]] || registry=docker.io repository=docker.io/${repository#*/}
+    # tools/release pushes from another folder.
+    for name in DOCKER_CONFIG REGISTRY_AUTH_FILE; do
+        [[ ${!name:-/} = /* ]] || export "$name=$PWD/${!name}"
+    done
     install_missing push
     if refusal=$(try_upload); then return; fi
     check_reachable "$refusal"
@@ -64,9 +68,12 @@ login_command() {
 check_reachable() {
     local cause=${1##*pinging container registry }
     case $1 in
-        *x509:*) die "cannot verify the certificate of $cause: renew it, or put its CA in /etc/containers/certs.d/$registry/ca.crt" ;;
+        *x509:*)
+            die "cannot verify the certificate of $cause:" \
+                "renew it, or put its CA in /etc/containers/certs.d/$registry/ca.crt" ;;
         *'HTTP response to HTTPS'*)
-            die "$registry does not speak HTTPS: enable TLS there, or mark it as insecure in /etc/containers/registries.conf" ;;
+            die "$registry does not speak HTTPS:" \
+                "enable TLS there, or mark it as insecure in /etc/containers/registries.conf" ;;
         *'pinging container registry'* | *'deadline exceeded'*)
             die "cannot reach the registry $cause: check its name, the network and HTTPS_PROXY" ;;
     esac
@@ -89,7 +96,8 @@ try_upload() (
     cat >"$folder/manifest.json" <<MANIFEST
 {"schemaVersion": 2, "mediaType": "$type.manifest.v1+json",
  "config": {"mediaType": "$type.config.v1+json", "digest": "sha256:$config", "size": $(stat -c %s "$folder/$config")},
- "layers": [{"mediaType": "$type.layer.v1.tar+gzip", "digest": "sha256:$layer", "size": $(stat -c %s "$folder/$layer")}]}
+ "layers": [{"mediaType": "$type.layer.v1.tar+gzip", "digest": "sha256:$layer",
+   "size": $(stat -c %s "$folder/$layer")}]}
 MANIFEST
     said=$(copy_to_registry "dir:$folder" 60s 2>&1) || true
     [[ $said != *"$actual"* ]] || exit 0
@@ -150,7 +158,7 @@ query_logins() {
     jq -r --arg registry "$registry" --arg repository "$repository" --arg hub $DOCKER_HUB_SERVER "$JQ_LOGINS $1" 2>/dev/null
 }
 
-# Prints the login of $login_file as a file for skopeo. Fails silently if there is none, and otherwise with the reason.
+# Prints the login of $login_file as a file for skopeo. Fails silently if there is none, or with the reason.
 # shellcheck disable=SC2016 # the dollars are jq's
 read_login() (
     set +x
@@ -159,8 +167,8 @@ read_login() (
         || { echo "cannot read $login_file as JSON: correct or remove it" >&2; exit 1; }
     login=''
     [ -z "$helper" ] || login=$(ask_helper "docker-credential-$helper") || exit
-    [ -n "$login" ] || login=$(query_logins \
-        '.auths | entries | map(.value | select((.auth // "") + (.identitytoken // "") != ""))[0] // empty' <"$login_file")
+    [ -n "$login" ] || login=$(query_logins '.auths | entries
+        | map(.value | select((.auth // "") + (.identitytoken // "") != ""))[0] // empty' <"$login_file")
     # skopeo ignores an identity token without a user.
     [ -n "$login" ] && printf '%s' "$login" \
         | query_logins '{auths: {($registry): (if (.auth // "") == "" then .auth = ("<token>:" | @base64) else . end)}}'
@@ -179,14 +187,15 @@ ask_helper() {
     while read -r server; do
         if answer=$(as_owner "$1" get <<<"$server" 2>&1); then
             answer=$(printf '%s\n' "$answer" | sed -n '/^ *{/,$p' | query_logins 'select((.Secret // "") != "")
-                | if .Username == "<token>" then {identitytoken: .Secret} else {auth: (.Username + ":" + .Secret | @base64)} end') \
-                || true
+                | if .Username == "<token>" then {identitytoken: .Secret}
+                  else {auth: (.Username + ":" + .Secret | @base64)} end') || true
             [ -z "$answer" ] || { printf '%s' "$answer"; return; }
         elif [[ $answer != *'credentials not found'* ]]; then
             echo "the credential helper $1 of $login_file failed ($(printf '%s\n' "${answer%%\{*}" | sed -n 1p)):" \
                 "unlock its store, or run skopeo login $registry" >&2
             return 1
         fi
-    done < <(query_logins '[(.auths, .credHelpers) | entries[].key] + [if $registry == "docker.io" then $hub else $registry end]
+    done < <(query_logins '[(.auths, .credHelpers) | entries[].key]
+        + [if $registry == "docker.io" then $hub else $registry end]
         | reduce .[] as $key ([]; . - [$key] + [$key]) | .[]' <"$login_file")
 }

@@ -34,7 +34,8 @@ make_runtime() {
         [ "${chosen:-$jdk}" = "$jdk" ] || say "linking a runtime for $architecture from $chosen"
         link_runtime "${chosen:-$jdk}" "$1"
     elif [ -n "$chosen" ]; then
-        cached_runtime "$1" "$chosen" "$(cat "$chosen"/{release,lib/server/libjvm.so} | cksum)" link_from_folder "$chosen"
+        cached_runtime "$1" "$chosen" "$(cat "$chosen"/{release,lib/server/libjvm.so} | cksum)" \
+            link_from_folder "$chosen"
     else
         use_debian "$architecture" "${DEBIAN_13[@]}"
         chosen=$(debian_apt apt-cache show --no-all-versions "$JDK_PACKAGE" | sed -n 's/^Version: //p')
