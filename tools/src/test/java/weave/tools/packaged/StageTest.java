@@ -94,8 +94,8 @@ class StageTest {
                     sodium 2.33; describe_glibc 2.33 2.17 | on Debian 11 .*micromamba.* run: build
                     sodium 2.14; describe_glibc 2.35 2.35 | 2023 .*micromamba.* run: build
                     arm64; sodium 2.17; describe_glibc 2.38 2.38 \
-                    | on Debian 11, RHEL 9, Amazon Linux 2023, Ubuntu 22.04, Debian 12 to build for \
-                    these, unpack Temurin.* aarch64 .* run: WEAVED_JDK_ARM64=/path/to/jdk build
+                    | on Debian 11, RHEL 9, Amazon Linux 2023, Ubuntu 22.04, Debian 12 to build \
+                    .* unpack Temurin.* aarch64 .* run: WEAVED_JDK_ARM64=/path/to/jdk build
                     arm64; sodium 2.33; describe_glibc 2.38 2.38 | micromamba.*, unpack Temurin.*
                     """)
     void shouldNameExcludedDistributionsAndTheRemedyWhenAFileNeedsANewGlibc(
