@@ -79,6 +79,8 @@ build_distribution() {
     # The package's list of components cannot be made offline.
     case " ${arguments[*]} " in *' -o '* | *' --offline '*) profiles=privileged ;; esac
     [ "$mode" != quick ] || profiles=privileged
+    # Otherwise a build with Debian 13's JDK would download another for the package's runtime.
+    local -x "WEAVED_JDK_$(native_architecture | tr '[:lower:]' '[:upper:]')=$JAVA_HOME"
     # Maven may run on JDK 17, as it does on Debian 12; where that is installed, this step proves it.
     for older in /usr/lib/jvm/java-17-*; do
         [ ! -x "$older/bin/java" ] || local -x WEAVED_JAVA_HOME=$JAVA_HOME JAVA_HOME=$older MAVEN_OPTS=''
