@@ -7,6 +7,7 @@ public final class TunConstants {
     public static final long TUNSETOFFLOAD = 0x400454D0;
     public static final long TUNGETIFF = 0x800454D2L;
     public static final long TUNSETVNETHDRSZ = 0x400454D8;
+    public static final long TUNSETFILTEREBPF = 0x800454E1L;
 
     public static final int IFF_TAP = 2;
     public static final int IFF_NO_PI = 0x1000;

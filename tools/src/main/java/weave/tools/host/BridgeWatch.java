@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import weave.kernel.link.Link;
@@ -35,6 +36,7 @@ public final class BridgeWatch implements AutoCloseable {
     private final Consumer<String> onLost;
     private final HostState host;
     private final Task task = new Task("bridge", this::look).backoff(PAUSE, PAUSE);
+    private final AtomicBoolean isUrgent = new AtomicBoolean();
     private volatile String trouble = "";
 
     // Used by the task only; times as System.nanoTime() has them.
@@ -78,7 +80,17 @@ public final class BridgeWatch implements AutoCloseable {
         return Optional.of(trouble).filter(text -> !text.isEmpty());
     }
 
+    /**
+     * Has the bridge and its port restored without the pause, because the cause is known not to
+     * undo its change. Links that are only down still wait. Does not block.
+     */
+    public void repairNow() {
+        isUrgent.set(true);
+        task.trigger();
+    }
+
     private void look() {
+        boolean skipsPause = isUrgent.getAndSet(false);
         try (Links kernel = new Links()) {
             Optional<String> damage = bridge.damage(port);
             List<Link> off = links.switchedOff(host.snapshot().links());
@@ -88,7 +100,9 @@ public final class BridgeWatch implements AutoCloseable {
                 seenNanos = nowNanos;
             }
             trouble = wrong;
-            if (wrong.isEmpty() || nowNanos - seenNanos < PAUSE.toNanos()) {
+            boolean isDue =
+                    nowNanos - seenNanos >= PAUSE.toNanos() || (skipsPause && damage.isPresent());
+            if (wrong.isEmpty() || !isDue) {
                 return;
             }
             tell(wrong);

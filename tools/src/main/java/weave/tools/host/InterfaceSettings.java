@@ -50,6 +50,11 @@ public final class InterfaceSettings {
         ProcSettings.set("net/ipv6/conf/" + link + "/accept_ra", "0");
     }
 
+    /** Whether {@link #ofPort} has yet to be applied, or was undone. */
+    public static boolean hasIpv6(String link) {
+        return ProcSettings.has("net/ipv6/conf/" + link + "/disable_ipv6", "0");
+    }
+
     /** Of a port of the bridge: it is a plug, not a host, the kernel has nothing to say on it. */
     public static void ofPort(String link) {
         withoutRouters(link);

@@ -3,9 +3,12 @@ package weave.tools.host;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import weave.kernel.link.Link;
 import weave.kernel.vxlan.device.VxlanNames;
+import weave.tools.host.monitor.HostSnapshot;
 
 /**
  * The links that a daemon has on its host: the bridge, the host's ends of containers' interfaces,
@@ -29,7 +32,11 @@ public final class OwnLinks {
     /** How much of a Docker endpoint's id is in the names of its veth pair, as in Weave Net. */
     public static final int ENDPOINT_ID_LENGTH = 9;
 
+    private static final String VETH_PREFIX = "vethwe";
+    private static final Pattern TUNNEL = Pattern.compile("vxlan-[0-9]+");
+
     private final String bridge;
+    private final int fastPort;
     private final Set<String> names = new HashSet<>();
 
     /** Those that were up: one that is being made is not switched on yet. */
@@ -40,10 +47,57 @@ public final class OwnLinks {
      */
     public OwnLinks(String bridge, int fastPort) {
         this.bridge = bridge;
+        this.fastPort = fastPort;
         OdpNames pair = OdpNames.of(bridge);
         names.addAll(List.of(bridge, pair.bridgeEnd(), pair.datapathEnd()));
         names.addAll(List.of(WeaveBridge.tapName(bridge), WeaveBridge.upcallTapName(bridge)));
         names.addAll(VxlanNames.devices(fastPort));
+        names.addAll(List.of(VxlanNames.standIn(fastPort), VxlanNames.standInEnd(fastPort)));
+    }
+
+    /**
+     * The daemon's links on a host, without the bridge ports that an operator has added.
+     *
+     * @param datapath the name of the Open vSwitch datapath behind the bridge
+     * @param registered the indexes of the containers' ports, wherever they are attached
+     */
+    public List<Link> on(HostSnapshot host, String datapath, Set<Integer> registered) {
+        Set<Integer> switches = new HashSet<>();
+        host.link(bridge).ifPresent(link -> switches.add(link.index()));
+        host.link(datapath)
+                .filter(WeaveDatapath::isOne)
+                .ifPresent(link -> switches.add(link.index()));
+        long self = host.link(bridge).map(Link::mac).orElse(-1L);
+        Predicate<Link> isAttached = link -> switches.contains(link.masterIndex());
+        Predicate<Link> isOwnPort =
+                link ->
+                        isPort(link)
+                                && (isAttached.test(link)
+                                        || link.masterIndex() == 0
+                                        || registered.contains(link.index()));
+        // There is one for each UDP port that a peer uses.
+        Predicate<Link> isTunnel =
+                link ->
+                        TUNNEL.matcher(link.name()).matches()
+                                && (link.mac() == self || isAttached.test(link));
+        return host.links().stream()
+                .filter(link ->
+                        names.contains(link.name())
+                                || switches.contains(link.index())
+                                || isOwnPort.or(isTunnel).test(link))
+                .toList();
+    }
+
+    /** Shell patterns for these links, and for those that the daemon may create later. */
+    public List<String> patterns(List<Link> present) {
+        String vxlan = VxlanNames.devices(fastPort).getFirst();
+        List<String> prefixes =
+                List.of(vxlan + "-", VETH_PREFIX, DOCKER_PORT_PREFIX, DOCKER_PEER_PREFIX);
+        Stream<String> others =
+                Stream.concat(names.stream(), present.stream().map(Link::name))
+                        .filter(name -> prefixes.stream().noneMatch(name::startsWith));
+        return Stream.concat(others.distinct().sorted(), prefixes.stream().map(it -> it + "*"))
+                .toList();
     }
 
     /** Those among these that are down. */

@@ -52,9 +52,9 @@ public final class HostMtu {
     private volatile boolean hasMetPathLimits;
     private volatile Runnable onNeighbour = () -> {};
     private volatile MtuReport current;
+    private volatile MtuRecord record;
 
     // Used by one thread at a time: the starting one, then the service's task.
-    private MtuRecord record;
     private long meshSeenNanos = System.nanoTime();
 
     /** Chooses the MTU to start with. Call it before the bridge is changed. */
@@ -208,7 +208,7 @@ public final class HostMtu {
     }
 
     /** Earlier MTUs that running containers may still have. */
-    Set<Integer> former() {
+    public Set<Integer> former() {
         return record.former();
     }
 

@@ -28,6 +28,7 @@ import weave.tools.daemon.config.NodeConfig;
 import weave.tools.datapath.DatapathOptions;
 import weave.tools.datapath.EndpointService;
 import weave.tools.datapath.HostSide;
+import weave.tools.datapath.LinkClaimService;
 import weave.tools.datapath.NodeDatapath;
 import weave.tools.discovery.DiscoveryOptions;
 import weave.tools.discovery.DiscoveryService;
@@ -180,6 +181,7 @@ final class NodeServices {
         var dns = services.add("dns", () -> dns(pool, inherited));
         var directory = services.add("directory", this::directory);
         services.add(DirectRoutingService.NAME, this::directRouting);
+        services.add(LinkClaimService.NAME, () -> linkClaims(mtu));
         mtuService = services.add(MtuService.NAME, () -> mtuService(mtu));
         bigTcp = services.add(BigTcpService.NAME, this::bigTcp);
         var translation = services.add(ServiceTranslation.NAME, this::translation);
@@ -251,10 +253,20 @@ final class NodeServices {
         return Optional.of(new MembershipService(node, identity, mesh, loop, scheduler, addresses));
     }
 
+    private Optional<LinkClaimService> linkClaims(HostMtu mtu) {
+        Predicate<Link> keepsMtu = link -> mtu.former().contains(link.mtu()) || hasOwnMtu(link);
+        var containers = new LinkClaimService.Ports(workloads::ports, keepsMtu, ports::repairNow);
+        String odp = config.of(DatapathOptions.class).odpName();
+        return host.watch().map(_ -> new LinkClaimService(node, odp, host, mtu::bytes, containers));
+    }
+
+    private boolean hasOwnMtu(Link port) {
+        return CniService.hasOwnMtu(node.bridge(), port.name());
+    }
+
     private Optional<MtuService> mtuService(HostMtu mtu) {
-        Predicate<Link> hasOwnMtu = port -> CniService.hasOwnMtu(node.bridge(), port.name());
         return host.datapath()
-                .map(_ -> new MtuService(mtu, node, host.state(), dataplane, hasOwnMtu));
+                .map(_ -> new MtuService(mtu, node, host.state(), dataplane, this::hasOwnMtu));
     }
 
     private Optional<BigTcpService> bigTcp() {

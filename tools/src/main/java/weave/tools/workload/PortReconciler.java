@@ -31,6 +31,7 @@ public final class PortReconciler implements AutoCloseable {
 
     private final HostState host;
     private final List<Task> tasks = new CopyOnWriteArrayList<>();
+    private final List<Task> repairs = new CopyOnWriteArrayList<>();
     private final List<Watch> owners = new CopyOnWriteArrayList<>();
     private final Task release = new Task("port release", this::release);
     private final Task discovery = new Task("port discovery", this::discover);
@@ -110,7 +111,14 @@ public final class PortReconciler implements AutoCloseable {
 
     /** Adds a repair that runs after each change, and is retried if it fails. */
     void add(String name, Task.Work repair) {
-        add(new Task(name, repair));
+        Task task = new Task(name, repair);
+        add(task);
+        repairs.add(task);
+    }
+
+    /** Has the repairs run without the delay, for damage that no runtime did. Does not block. */
+    public void repairNow() {
+        repairs.forEach(Task::trigger);
     }
 
     /**

@@ -40,6 +40,7 @@ class RepairIT {
                     "ip link set weave-tap down",
                     "ip link set weave-tap nomaster",
                     "ip link set vxlan-6784 down",
+                    "ip link set vxlan-6784-end down",
                     "ip link del vxlan-6784",
                     "ip link del vxlan-6784-br",
                     "ip link set " + PORT + " down",

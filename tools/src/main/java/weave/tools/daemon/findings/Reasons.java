@@ -136,6 +136,12 @@ public final class Reasons {
      */
     public static final String ROUTING_BLOCKS_CONTAINERS = "RoutingBlocksContainers";
 
+    /**
+     * Warn: systemd-networkd or NetworkManager configures the daemon's interfaces. Run the printed
+     * command, which adds a file that exempts them.
+     */
+    public static final String INTERFACES_CLAIMED = "InterfacesClaimed";
+
     /** Warn: containers cannot reach other IPv6 networks. See docs/operating/addresses.md. */
     public static final String IPV6_FORWARDING_OFF = "Ipv6ForwardingOff";
 

@@ -53,7 +53,7 @@ public final class Devices implements AutoCloseable {
      * The MTU that VXLAN devices made by hand have. It is so large that only the underlay's MTU
      * matters.
      */
-    private static final int VXLAN_MTU = 65_485;
+    public static final int VXLAN_MTU = 65_485;
 
     private final Links links = new Links();
     private final ProgramAttacher attacher;

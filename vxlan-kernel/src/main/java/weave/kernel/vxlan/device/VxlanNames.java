@@ -15,4 +15,9 @@ public final class VxlanNames {
     public static String standIn(int udpPort) {
         return Devices.standInName(udpPort);
     }
+
+    /** The other end of that port, which has no carrier while this one is down. */
+    public static String standInEnd(int udpPort) {
+        return Devices.standInEnd(udpPort);
+    }
 }

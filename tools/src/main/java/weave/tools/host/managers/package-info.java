@@ -1,0 +1,2 @@
+/** Finds the network managers that configure the daemon's links, and limits the damage. COLD. */
+package weave.tools.host.managers;
