@@ -54,6 +54,7 @@ pgrep                           procps              tests hosts releases cluster
 chromium                        chromium            hosts
 chromedriver                    chromium-driver     hosts
 /lib/systemd/systemd            systemd             hosts
+dbus-daemon                     dbus-daemon         hosts lab
 skopeo                          skopeo              push
 jq                              jq                  logins
 pass                            pass                push-tests
@@ -356,6 +357,22 @@ download_host_software() (
     use_debian "$(native_architecture)" "${DEBIAN_13[@]}"
     mkdir "$folder/firewalld-2" && cd "$folder/firewalld-2" || exit
     debian_apt apt-get download firewalld python3-firewall || die "apt-get could not download Debian 13's firewalld"
+    echo "$installed" >"$folder/complete"
+)
+
+# Unpacks NetworkManager, with the libraries that this machine lacks, for NetworkManagersIT.
+download_network_manager() (
+    folder=$CACHE/network-manager
+    installed=$(dpkg-query -W | cksum)
+    [ "$(cat "$folder/complete" 2>/dev/null)" != "$installed" ] || exit 0
+    say "downloading NetworkManager from Debian"
+    patiently "reading the lists of packages" read_package_lists
+    rm -rf "$folder" && mkdir -p "$folder/packages/partial" || exit
+    patiently downloading apt_quietly -o APT::Sandbox::User=root -o "Dir::Cache::archives=$folder/packages" \
+        --download-only install --reinstall --no-install-recommends network-manager \
+        || die "apt-get could not download NetworkManager"
+    for package in "$folder"/packages/*.deb; do dpkg-deb -x "$package" "$folder" || exit; done
+    rm -r "$folder/packages"
     echo "$installed" >"$folder/complete"
 )
 
