@@ -2,10 +2,7 @@ package weave.tools.dns;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import weave.gossip.dns.server.ClientView;
@@ -15,20 +12,16 @@ import weave.kernel.link.Link;
 import weave.kernel.link.Links;
 import weave.kernel.link.Namespace;
 import weave.kernel.link.Routes;
+import weave.tools.host.firewall.DnsRedirect;
 import weave.tools.host.firewall.FirewallException;
-import weave.tools.host.firewall.Iptables;
-import weave.tools.host.firewall.Sharing;
-import weave.tools.host.firewall.WantedTable;
 
 /**
  * Serves DNS inside the network namespace of a container that has no route to the host. Docker's
  * resolver sends queries for the {@code --dns} address from that namespace, where they are
- * redirected to our sockets. No packet leaves the container.
+ * redirected to our sockets by a {@link DnsRedirect}. No packet leaves the container.
  *
  * <pre>
  *   ip route add 172.17.0.1/32 dev lo table default
- *   iptables -t nat -A OUTPUT -o lo -j WEAVE-DNS
- *   iptables -t nat -A WEAVE-DNS -d 172.17.0.1 -p udp --dport 53 -j DNAT --to 127.0.0.1:PORT
  * </pre>
  *
  * The kernel consults the table {@code default} only if {@code main} has no route, so all this has
@@ -36,7 +29,6 @@ import weave.tools.host.firewall.WantedTable;
  * ports because the container may run a DNS server of its own on port 53.
  */
 final class InternalListener implements AutoCloseable {
-    private static final String CHAIN = "WEAVE-DNS";
     private static final String LOOPBACK = "lo";
     private static final InetAddress LOCALHOST = InetAddress.ofLiteral("127.0.0.1");
 
@@ -79,17 +71,13 @@ final class InternalListener implements AutoCloseable {
     /**
      * Redirects queries for these IPv4 addresses, unless that has been done.
      *
-     * @throws FirewallException if iptables is missing or fails
+     * @throws FirewallException if the rules cannot be written
      * @throws weave.linux.LinuxException if the kernel refuses a route
      */
     void redirect(Namespace namespace, List<InetAddress> servers) {
         if (servers.equals(redirected)) {
             return;
         }
-        Iptables iptables =
-                Iptables.of(namespace)
-                        .orElseThrow(() ->
-                                new FirewallException("iptables or nsenter is not installed"));
         // The routes come first: queries then succeed before the rules have been read back.
         namespace.call(() -> {
             try (Links links = new Links();
@@ -99,31 +87,9 @@ final class InternalListener implements AutoCloseable {
             }
             return null;
         });
-        List<String> rules = new ArrayList<>();
-        for (InetAddress server : servers) {
-            rules.add(rule(server, "udp", sockets.udpAddress()));
-            rules.add(rule(server, "tcp", sockets.tcpAddress()));
-        }
-        iptables.establish(
-                new WantedTable(
-                        "nat",
-                        true,
-                        Map.of(CHAIN, rules),
-                        Map.of(),
-                        Map.of("OUTPUT", List.of("-o " + LOOPBACK + " -j " + CHAIN)),
-                        Sharing.NONE));
+        new DnsRedirect(servers, serverPort, sockets.udpAddress(), sockets.tcpAddress())
+                .applyTo(namespace);
         redirected = servers;
-    }
-
-    private String rule(InetAddress server, String protocol, InetSocketAddress socket) {
-        return "-d %s/32 -p %s -m %s --dport %s -j DNAT --to-destination %s:%s"
-                .formatted(
-                        server.getHostAddress(),
-                        protocol,
-                        protocol,
-                        serverPort,
-                        LOCALHOST.getHostAddress(),
-                        socket.getPort());
     }
 
     /** Leaves routes and rules in place; the next daemon updates the ports. */

@@ -194,7 +194,8 @@ final class InternalListeners implements AutoCloseable {
                             Reasons.INTERNAL_DNS_UNAVAILABLE,
                             subject,
                             message,
-                            "check that iptables and nsenter are installed; weaved retries");
+                            "check that nsenter, and iptables or nft, are installed; weaved"
+                                    + " retries");
             return RETRY;
         }
 

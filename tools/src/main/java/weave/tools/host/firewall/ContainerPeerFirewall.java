@@ -93,14 +93,17 @@ public final class ContainerPeerFirewall implements AutoCloseable {
         return hasRead.get();
     }
 
-    private static void write(RuleKeeper keeper, RuleSet rules) {
+    private void write(RuleKeeper keeper, RuleSet rules) {
         if (keeper.iptables().isEmpty() || keeper.trouble().isPresent()) {
             keeper.select();
         }
         if (!keeper.write(rules).isEmpty()) {
             LOG.log(Level.INFO, keeper.name() + ": containers are blocked from the mesh's ports");
         }
-        keeper.dropObsoleteTable();
+        // The nftables table serves both families, so it stays while either needs it.
+        if (!keeper.isInIptables() || keepers.stream().allMatch(RuleKeeper::isInIptables)) {
+            keeper.dropObsolete();
+        }
     }
 
     /** One for each family that the kernel has. With nft they share a table. */
@@ -122,9 +125,11 @@ public final class ContainerPeerFirewall implements AutoCloseable {
         ContainerPeerRules rules = new ContainerPeerRules(bridge, List.of(), 0);
         // IPv4 is installed first and removed last, so without it ip6tables need not run.
         boolean isInIptables =
-                Iptables.ofHost()
-                        .filter(ipv4 -> ipv4.save(ContainerPeerRules.TABLE).hasChain(rules.chain()))
-                        .isPresent();
+                new NftTable(NftTable.Kind.PEERS, bridge).exists()
+                        || Iptables.ofHost()
+                                .filter(ipv4 ->
+                                        ipv4.save(ContainerPeerRules.TABLE).hasChain(rules.chain()))
+                                .isPresent();
         return keepers(HostState.KERNEL, bridge).reversed().stream()
                 .flatMap(keeper ->
                         keeper

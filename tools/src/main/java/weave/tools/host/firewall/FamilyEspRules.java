@@ -15,8 +15,8 @@ import weave.linux.LinuxException;
 import weave.tools.host.monitor.HostState;
 
 /**
- * Keeps one family's rules about encrypted VXLAN as they shall be, by iptables, or by nft on a host
- * that has no iptables when the daemon starts. One thread.
+ * Keeps one family's rules about encrypted VXLAN. It looks for iptables once, at the start. One
+ * thread.
  */
 final class FamilyEspRules {
 
@@ -112,7 +112,7 @@ final class FamilyEspRules {
         keeper.write(wanted());
         isInUse = true;
         if (!keepsPredecessors) {
-            keeper.dropObsoleteTable();
+            keeper.dropObsolete();
         }
     }
 

@@ -77,6 +77,10 @@ final class FamilyFirewall {
         return keeper.description();
     }
 
+    boolean replacesIptables() {
+        return keeper.replacesIptables();
+    }
+
     /**
      * Says which networks the host is in. The rules follow when next looked at, or restored.
      *
@@ -177,7 +181,7 @@ final class FamilyFirewall {
                 keeper.iptables().ifPresent(this::removeLeftovers);
             }
         }
-        keeper.dropObsoleteTable();
+        keeper.dropObsolete();
     }
 
     private static boolean isSupported(Iptables iptables) {

@@ -94,6 +94,11 @@ public final class Firewall implements AutoCloseable {
         return ipv4.description();
     }
 
+    /** Whether nft is used because iptables lacks kernel modules. Does not block. */
+    public boolean replacesIptables() {
+        return ipv4.replacesIptables();
+    }
+
     /**
      * Maintains the containers' rules for IPv6 too. Bridged frames need them even if no network is
      * exposed, because Docker sets the policy of FORWARD to DROP.

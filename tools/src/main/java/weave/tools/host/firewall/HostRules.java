@@ -104,6 +104,11 @@ public record HostRules(
     }
 
     @Override
+    public boolean acceptsIn(String table) {
+        return table.equals("filter");
+    }
+
+    @Override
     public boolean isAlwaysRetried() {
         return false;
     }

@@ -9,19 +9,21 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import weave.kernel.link.Namespace;
 import weave.kernel.netfilter.RulesetMark;
+import weave.linux.Errno;
 import weave.linux.LinuxException;
 
 /**
  * The iptables programs, in one network namespace. Debian has two sets of them, one for nftables
  * and one for the kernel's older tables; rules made with one set are invisible to the other, and
  * packets obey both. So the one that already holds rules is used, and the system's default where
- * neither or both alike do.
+ * neither or both alike do, unless the kernel has only the other set's tables.
  */
 public final class Iptables {
     private static final String DEFAULT = "iptables";
     private static final String NFT = "iptables-nft";
     private static final String LEGACY = "iptables-legacy";
     private static final Path PROC = Path.of("/proc/thread-self/net");
+    private static final String IPV4_TABLES = "ip_tables_names";
     private static final String WAIT_SECONDS = "10";
 
     /** So often a table is written before what stands in it otherwise is no accident. */
@@ -74,17 +76,35 @@ public final class Iptables {
         if (!Commands.exist(NFT) || !Commands.exist(LEGACY)) {
             return Optional.of(byDefault);
         }
+        Iptables nft = new Iptables(entrance, NFT, false);
+        Iptables legacy = new Iptables(entrance, LEGACY, true);
+        if (!hasNftables()) {
+            return Optional.of(defaultIsLegacy ? byDefault : legacy);
+        }
         // Listing the older tables is free where there are none.
-        int legacyCount = legacyTables.isEmpty() ? 0 : new Iptables(entrance, LEGACY, true).count();
+        int legacyCount = legacyTables.isEmpty() ? 0 : legacy.count();
         if (legacyCount == 0 && !defaultIsLegacy) {
             return Optional.of(byDefault);
         }
-        Iptables nft = new Iptables(entrance, NFT, false);
         int nftCount = nft.count();
         if (nftCount == legacyCount) {
-            return Optional.of(byDefault);
+            return Optional.of(defaultIsLegacy && !legacy.loadsIpTables() ? nft : byDefault);
         }
-        return Optional.of(nftCount > legacyCount ? nft : new Iptables(entrance, LEGACY, true));
+        return Optional.of(nftCount > legacyCount ? nft : legacy);
+    }
+
+    private static boolean hasNftables() {
+        try {
+            var _ = RulesetMark.ofNftables();
+            return true;
+        } catch (LinuxException refused) {
+            return refused.errno() != Errno.EINVAL && refused.errno() != Errno.EPROTONOSUPPORT;
+        }
+    }
+
+    /** Whether the kernel has the module {@code ip_tables}, which the first listing loads. */
+    private boolean loadsIpTables() {
+        return Files.exists(PROC.resolve(IPV4_TABLES)) || !save("filter").chains().isEmpty();
     }
 
     /** The programs of the same set for IPv6. */
@@ -96,17 +116,24 @@ public final class Iptables {
         return Commands.exist(program);
     }
 
-    /** Reads a table; one that does not exist yet is empty. */
+    /** Reads a table; one that does not exist yet, or that the kernel lacks, is empty. */
     public SavedRules save(String table) {
         if (!isLegacy) {
             // iptables-nft-save fetches the rules of all tables, whichever it is asked for.
             try {
-                return SavedRules.parse(run("", program, "-t", table, "-S"));
+                return SavedRules.parse(read(program, "-t", table, "-S"));
             } catch (FirewallException _) {
                 // Unlike iptables-save, -S fails for a table with rules that only nft can express.
             }
         }
-        return SavedRules.parse(run("", program + "-save", "-t", table));
+        try {
+            return SavedRules.parse(read(program + "-save", "-t", table));
+        } catch (FirewallException refused) {
+            if (refused.getMessage().endsWith("(do you need to insmod?)")) {
+                return SavedRules.parse("");
+            }
+            throw refused;
+        }
     }
 
     /**
@@ -114,6 +141,7 @@ public final class Iptables {
      * writing, or before what was written is read again, that is mended at once.
      *
      * @return whether there was something to do
+     * @throws MissingModuleException if the kernel cannot hold it
      * @throws UnknownFormException if it is shown otherwise than it was written
      * @throws FirewallException if it cannot be read or written
      */
@@ -163,6 +191,8 @@ public final class Iptables {
         try {
             restore(script);
             return null;
+        } catch (MissingModuleException lasting) {
+            throw lasting;
         } catch (FirewallException refused) {
             return refused;
         }
@@ -170,7 +200,10 @@ public final class Iptables {
 
     /** Carries out a script of one table, all of it or nothing. */
     public void restore(String script) {
-        run(script, program + "-restore", "-w", WAIT_SECONDS, "--noflush");
+        Commands.run(
+                command(program + "-restore", "-w", WAIT_SECONDS, "--noflush"),
+                script,
+                errors -> MissingModuleException.check(program, errors));
     }
 
     /**
@@ -188,13 +221,17 @@ public final class Iptables {
     }
 
     private int count() {
-        return SavedRules.parse(run("", program + "-save")).count();
+        return SavedRules.parse(read(program + "-save")).count();
     }
 
-    private String run(String input, String... command) {
+    private String read(String... words) {
+        return Commands.run(command(words), "");
+    }
+
+    private List<String> command(String... words) {
         List<String> whole = new ArrayList<>(entrance);
-        whole.addAll(List.of(command));
-        return Commands.run(whole, input);
+        whole.addAll(List.of(words));
+        return whole;
     }
 
     /**
@@ -214,7 +251,7 @@ public final class Iptables {
 
     /** The tables of the older kind that were ever used in the calling thread's namespace. */
     public static List<String> legacyTables() {
-        return names("ip_tables_names");
+        return names(IPV4_TABLES);
     }
 
     /** The same of IPv6. */

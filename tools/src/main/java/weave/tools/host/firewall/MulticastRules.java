@@ -62,26 +62,13 @@ public final class MulticastRules {
     private static void apply(
             IpFamily family, Namespace container, String link, Collection<String> subnets) {
         try {
-            Optional<Iptables> iptables = Iptables.of(container).map(family::programs);
-            if (iptables.isEmpty() && Nftables.isInstalled() && Commands.exist("nsenter")) {
-                applyWithNftables(family, container, link, subnets);
-                return;
-            }
-            if (iptables.isEmpty()) {
-                LOG.log(
-                        Level.WARNING,
-                        "cannot block multicast from other subnets to {0}: that needs nsenter, and"
-                                + " iptables or nft",
-                        container);
-                return;
-            }
-            List<String> present = iptables.get().save(TABLE).rules(CHAIN);
-            script(family, present, link, subnets).ifPresent(iptables.get()::restore);
-            // A table from before iptables was installed would drop the multicast of new subnets.
-            NftTable obsolete = new NftTable(NftTable.Kind.MULTICAST, family, link);
-            if (Nftables.isInstalled() && container.call(obsolete::exists)) {
-                Nftables.removeIn(container, obsolete);
-            }
+            ContainerRules.write(
+                    container,
+                    family,
+                    iptables ->
+                            script(family, iptables.save(TABLE).rules(CHAIN), link, subnets)
+                                    .ifPresent(iptables::restore),
+                    nftTable(family, link, subnets));
         } catch (FirewallException | LinuxException e) {
             LOG.log(
                     Level.WARNING,
@@ -92,19 +79,17 @@ public final class MulticastRules {
         }
     }
 
-    private static void applyWithNftables(
-            IpFamily family, Namespace container, String link, Collection<String> subnets) {
+    private static NftTable nftTable(IpFamily family, String link, Collection<String> subnets) {
         NftTable table = new NftTable(NftTable.Kind.MULTICAST, family, link);
         if (subnets.isEmpty()) {
-            Nftables.removeIn(container, table);
-            return;
+            return table;
         }
         String ip = " " + family.keyword();
         String multicast = "iifname " + NftTable.quote(link) + ip + " daddr " + family.multicast();
         List<String> rules = new ArrayList<>();
         subnets.forEach(subnet -> rules.add(multicast + ip + " saddr " + subnet + " accept"));
         rules.add(multicast + (family == IpFamily.IPV6 ? " meta l4proto udp" : "") + " drop");
-        Nftables.replaceIn(container, table.chain("input", "filter hook input priority 0", rules));
+        return table.chain("input", "filter hook input priority 0", rules);
     }
 
     /** Accepting rules go to the top, the dropping one to the end. */

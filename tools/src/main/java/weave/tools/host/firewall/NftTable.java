@@ -40,7 +40,8 @@ final class NftTable {
         ESP,
         PEERS,
         PORTS,
-        MULTICAST;
+        MULTICAST,
+        DNS;
 
         String prefix() {
             return "weaved-" + name().toLowerCase(Locale.ROOT) + "-";
@@ -110,6 +111,10 @@ final class NftTable {
         lines.addAll(byDigest.values());
         chains.put(chain, lines);
         return this;
+    }
+
+    boolean isEmpty() {
+        return chains.isEmpty();
     }
 
     /** Whether the calling thread's network namespace has a table of this name. Runs no program. */

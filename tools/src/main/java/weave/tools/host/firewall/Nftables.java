@@ -4,8 +4,8 @@ import java.util.List;
 import weave.kernel.link.Namespace;
 
 /**
- * Writes weaved's own tables with the program nft, on hosts that have no iptables. Methods act on
- * the calling thread's network namespace unless they are given one, and throw {@link
+ * Writes weaved's own tables with the program nft, on hosts without a working iptables. Methods act
+ * on the calling thread's network namespace unless they are given one, and throw {@link
  * FirewallException} or {@link weave.linux.LinuxException} if they fail.
  */
 final class Nftables {
@@ -70,9 +70,20 @@ final class Nftables {
         run(List.of("nsenter", "--net=" + namespace.path(), "--", PROGRAM, "-f", "-"), script);
     }
 
-    /** nft follows its message with the input and a line of carets. */
     private static String run(List<String> command, String input) {
-        return Commands.run(command, input, errors -> errors.lines().findFirst().orElse(""));
+        return Commands.run(command, input, Nftables::reason);
+    }
+
+    /** nft follows its message with the input and a line of carets. */
+    private static String reason(String errors) {
+        String first = errors.lines().findFirst().orElse("");
+        // Our scripts create every object that they name, so only an expression can be absent.
+        if (first.endsWith("Could not process rule: No such file or directory")
+                || first.endsWith("perhaps kernel support is missing?")) {
+            String rule = errors.lines().skip(1).findFirst().orElse("").strip();
+            throw new MissingModuleException(PROGRAM, "'" + rule.split(" comment ", -1)[0] + "'");
+        }
+        return first;
     }
 
     /** Adding it first lets the deletion succeed where there was none. */

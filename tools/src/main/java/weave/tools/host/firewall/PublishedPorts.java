@@ -203,7 +203,7 @@ public final class PublishedPorts {
     private void install(IpFamily family) {
         installed.add(family);
         keepers.get(family).write(wanted(family));
-        keepers.get(family).dropObsoleteTable();
+        keepers.get(family).dropObsolete();
     }
 
     private void uninstall(IpFamily family) {

@@ -4,7 +4,9 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -13,12 +15,16 @@ import weave.linux.LinuxException;
 import weave.tools.host.monitor.HostState;
 
 /**
- * Keeps a declared {@link RuleSet} of one IP family in the kernel: with iptables if it is
- * installed, otherwise with nft in a table of its own. It reads the rules only after the set or any
- * rule of the host has changed, and writes only what differs.
+ * Keeps a declared {@link RuleSet} of one IP family in the kernel: with iptables, or with nft in a
+ * table of its own if iptables is absent or the kernel lacks a module for these rules. It reads the
+ * rules only after the set or any rule of the host has changed, and writes only what differs.
+ *
+ * <p>Only a {@link MissingModuleException} moves the rules from iptables to nft. They stay there
+ * for as long as nft can do the job; the next daemon tries iptables again.
  *
  * <p>Methods throw {@link FirewallException} or {@link LinuxException} if they fail. One thread at
- * a time, except for {@link #name}, {@link #description} and {@link #trouble}.
+ * a time, except for {@link #name}, {@link #description}, {@link #replacesIptables} and {@link
+ * #trouble}.
  */
 final class RuleKeeper {
     private static final Logger LOG = System.getLogger("weaved.host");
@@ -30,7 +36,10 @@ final class RuleKeeper {
     private final Supplier<Optional<Iptables>> programs;
     private final Set<String> abandonedTables = new HashSet<>();
 
-    /** Null before the first selection, and while nft is used. */
+    /** The tables of iptables for which the kernel lacks a module. */
+    private final Map<String, MissingModuleException> unsupportedTables = new LinkedHashMap<>();
+
+    /** Null before the first selection, and while it is not installed. */
     private volatile Iptables iptables;
 
     private volatile boolean usesNft;
@@ -41,8 +50,14 @@ final class RuleKeeper {
 
     private long mark;
 
-    /** Whether a table from before iptables was installed may be left. */
+    /** The set of the last {@link #write}; null if that failed. */
+    private RuleSet installed;
+
+    /** Whether a table from before iptables worked may be left. */
     private boolean mayHaveNftTable = true;
+
+    /** Whether iptables may still have rules that have moved to nft. */
+    private boolean mayHaveMovedRules;
 
     /**
      * @param programs finds the host's iptables for IPv4, whose set serves both families
@@ -66,7 +81,7 @@ final class RuleKeeper {
     /**
      * Selects the program that is installed now.
      *
-     * @return whether this is the first selection, or a change between iptables and nft
+     * @return whether this is the first selection, or iptables was installed or removed
      */
     boolean select() {
         Iptables found = programs.get().orElse(null);
@@ -74,15 +89,22 @@ final class RuleKeeper {
             throw new FirewallException(
                     "neither " + family.keyword() + "tables nor nft is installed");
         }
-        boolean isNew = found == null ? !usesNft : iptables == null;
-        usesNft = found == null;
+        boolean isNew = found == null ? !usesNft || iptables != null : iptables == null;
+        if (isNew) {
+            unsupportedTables.clear();
+        }
         iptables = found;
-        mayHaveNftTable |= usesNft;
+        usesNft = found == null || !unsupportedTables.isEmpty();
         verified = null;
         return isNew;
     }
 
-    /** Empty unless iptables is selected. */
+    /** Whether nft is used although iptables is installed. */
+    boolean replacesIptables() {
+        return usesNft && iptables != null;
+    }
+
+    /** Empty unless iptables is installed and has been selected. */
     Optional<Iptables> iptables() {
         return Optional.ofNullable(iptables);
     }
@@ -108,44 +130,90 @@ final class RuleKeeper {
     }
 
     private long currentMark() {
-        return usesNft ? host.nftablesMark() : iptables.mark(host::nftablesMark);
+        if (iptables == null) {
+            return host.nftablesMark();
+        }
+        return usesNft ? RulesMark.of(host) : iptables.mark(host::nftablesMark);
     }
 
     /**
-     * Installs the rules with the selected program.
+     * Installs the rules. Call {@link #dropObsolete} afterwards.
      *
      * @return the names of the tables that had to be written
      */
     List<String> write(RuleSet wanted) {
         verified = null;
+        installed = null;
         // Before the rules are read, so that a concurrent change is noticed next time.
         mark = currentMark();
         List<String> written = new ArrayList<>();
-        if (!usesNft) {
-            writeTables(wanted, written);
-        } else if (Nftables.establish(wanted.nftTable())) {
-            written.add("table " + emptyTable);
+        FirewallException failure = iptables == null ? null : writeTables(wanted, written);
+        if (usesNft) {
+            writeNftTable(wanted, written);
         }
+        if (failure != null) {
+            throw failure;
+        }
+        installed = wanted;
         // If new rules are flushed at once, iptables-legacy has the old mark again.
         verified = written.isEmpty() ? wanted : null;
         return written;
     }
 
-    /** A table that fails does not keep the others from being written. */
-    private void writeTables(RuleSet wanted, List<String> written) {
+    /** A table that fails does not keep the others from being written. Returns why, or null. */
+    private FirewallException writeTables(RuleSet wanted, List<String> written) {
         FirewallException failure = null;
         for (WantedTable table : wanted.tables()) {
             try {
-                if (writeTable(table, wanted.isAlwaysRetried())) {
+                if (belongsInIptables(wanted, table)
+                        && writeTable(table, wanted.isAlwaysRetried())) {
                     written.add(table.name());
+                }
+            } catch (MissingModuleException missing) {
+                if (table.essential() && Nftables.isInstalled()) {
+                    unsupportedTables.put(table.name(), missing);
+                    usesNft = true;
+                    mayHaveMovedRules = true;
+                } else if (table.essential()) {
+                    failure = new FirewallException(missing.getMessage() + ", or install nftables");
                 }
             } catch (FirewallException e) {
                 failure = table.essential() ? e : failure;
             }
         }
-        if (failure != null) {
-            throw failure;
+        return failure;
+    }
+
+    private boolean belongsInIptables(RuleSet wanted, WantedTable table) {
+        return !usesNft
+                || (wanted.acceptsIn(table.name()) && !unsupportedTables.containsKey(table.name()));
+    }
+
+    private void writeNftTable(RuleSet wanted, List<String> written) {
+        mayHaveNftTable = true;
+        try {
+            if (Nftables.establish(wanted.nftTable())) {
+                written.add("table " + emptyTable);
+            }
+            for (String table : unsupportedTables.keySet()) {
+                if (wanted.acceptsIn(table) && iptables.save(table).dropsByDefault("FORWARD")) {
+                    throw new FirewallException(
+                            "nft cannot override the drop in iptables' FORWARD");
+                }
+            }
+        } catch (FirewallException refused) {
+            throw unsupportedTables.isEmpty() ? refused : returnToIptables(refused);
         }
+    }
+
+    /** The next write succeeds as soon as either program has its modules. */
+    private FirewallException returnToIptables(FirewallException ofNft) {
+        FirewallException missing = unsupportedTables.values().iterator().next();
+        unsupportedTables.clear();
+        usesNft = false;
+        return ofNft instanceof MissingModuleException
+                ? missing
+                : new FirewallException(ofNft.getMessage() + "; " + missing.getMessage());
     }
 
     private boolean writeTable(WantedTable table, boolean isAlwaysRetried) {
@@ -188,17 +256,36 @@ final class RuleKeeper {
         return trouble;
     }
 
-    /** Our table as nft prints it; empty if there is none, or iptables is selected. */
+    /** Our table as nft prints it; empty if there is none. */
     String nftListing() {
-        return usesNft ? Nftables.list(emptyTable) : "";
+        return Nftables.isInstalled() ? Nftables.list(emptyTable) : "";
     }
 
-    /** Deletes the table from before iptables was installed, once iptables has the rules. */
-    void dropObsoleteTable() {
-        if (!usesNft && mayHaveNftTable) {
+    /** Whether the last {@link #write} succeeded without nft. */
+    boolean isInIptables() {
+        return installed != null && !usesNft;
+    }
+
+    /** After a successful {@link #write}: removes the same rules of the other program. */
+    void dropObsolete() {
+        if (isInIptables() && mayHaveNftTable) {
             Nftables.remove(emptyTable);
             mayHaveNftTable = false;
+        } else if (installed != null && !unsupportedTables.isEmpty() && mayHaveMovedRules) {
+            verified = null;
+            installed.tables().stream()
+                    .filter(table -> !belongsInIptables(installed, table))
+                    .forEach(this::removeMoved);
+            mayHaveMovedRules = false;
+            String cause = unsupportedTables.values().iterator().next().lack();
+            LOG.log(Level.INFO, "Using the nftables table " + emptyTable + ": " + cause);
         }
+    }
+
+    private void removeMoved(WantedTable table) {
+        boolean isShared = table.isSharedIn(iptables.save(table.name()));
+        iptables.remove(isShared ? table.keepingChains() : table)
+                .forEach(left -> LOG.log(Level.WARNING, iptables + ": " + left));
     }
 
     /**
@@ -208,6 +295,7 @@ final class RuleKeeper {
      */
     List<String> remove(Function<Iptables, List<String>> fromIptables) {
         verified = null;
+        installed = null;
         Nftables.remove(emptyTable);
         return programs.get().map(fromIptables).orElse(List.of());
     }

@@ -132,6 +132,11 @@ public final class SavedRules {
         return dropping.contains(chain);
     }
 
+    /** The same, or whether it has a rule that drops everything. */
+    boolean dropsByDefault(String chain) {
+        return drops(chain) || rules(chain).contains("-j DROP");
+    }
+
     /** The rules that lead to a chain, in whole. */
     List<String> referring(String chain) {
         List<String> referring = new ArrayList<>();

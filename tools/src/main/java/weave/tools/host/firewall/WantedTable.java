@@ -31,6 +31,13 @@ public record WantedTable(
         return new WantedTable(name, essential, chains, first, last, sharing.keepingChains());
     }
 
+    /** Whether others have rules in our chains. */
+    boolean isSharedIn(SavedRules saved) {
+        return chains.keySet().stream()
+                .flatMap(chain -> saved.rules(chain).stream())
+                .anyMatch(sharing.isTheirs());
+    }
+
     /** What {@code iptables-restore --noflush} has to do; empty if all is there. */
     Optional<String> restoration(SavedRules saved) {
         List<String> lines = new ArrayList<>();
