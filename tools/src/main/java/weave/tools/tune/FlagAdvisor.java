@@ -65,19 +65,26 @@ final class FlagAdvisor {
     }
 
     private void bigTcp() {
-        if (machine.hasKernel(6, 3)
-                && !daemon.userSpace()
-                && !daemon.encrypted()
-                && nics.stream().allMatch(nic -> nic.tsoMax() > OffloadLimits.LEGACY)
-                && nics.stream().anyMatch(nic -> nic.gsoMax() <= OffloadLimits.LEGACY)) {
+        if (daemon.userSpace()
+                || daemon.encrypted()
+                || nics.stream().anyMatch(nic -> nic.tsoMax() <= OffloadLimits.LEGACY)
+                || nics.stream().allMatch(nic -> nic.gsoMax() > OffloadLimits.LEGACY)) {
+            return;
+        }
+        BigTcpScope scope = host.bigTcp().get();
+        String limit =
+                switch (scope) {
+                    case ROUTED -> "; on this kernel only with direct routing";
+                    case AT_LEAST_ROUTED -> "; possibly only with direct routing";
+                    case NONE, ROUTED_AND_VXLAN -> "";
+                };
+        if (scope != BigTcpScope.NONE) {
             advice.add(
                     Advice.flags(
                             Topic.FLAGS,
                             nics.getFirst().name() + " supports BIG TCP, which is off",
                             "GSO packets above 64 KB cost less CPU per byte, without encryption"
-                                    + (machine.hasKernel(7, 3)
-                                            ? ""
-                                            : "; before Linux 7.3 only with direct routing"),
+                                    + limit,
                             "--big-tcp=on"));
         }
     }

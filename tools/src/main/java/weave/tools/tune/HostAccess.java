@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import weave.kernel.link.Link;
 import weave.kernel.uplink.UplinkPath;
@@ -31,6 +32,7 @@ import weave.tools.support.TerminalText;
  * @param root the directory that holds {@code sys}, {@code proc}, {@code etc} and {@code run}
  * @param zeroCopy whether the interface with an index has AF_XDP zero copy, if that is known
  * @param multiBuffer whether its zero-copy frames may span several buffers
+ * @param bigTcp probes the kernel
  * @param probe measures the path MTU along a route
  */
 public record HostAccess(
@@ -39,6 +41,7 @@ public record HostAccess(
         Uplinks uplinks,
         IntFunction<Optional<Boolean>> zeroCopy,
         IntPredicate multiBuffer,
+        Supplier<BigTcpScope> bigTcp,
         Function<Route, PathMtu> probe) {
     /** Runs programs to their end. */
     public interface Programs {
@@ -75,12 +78,14 @@ public record HostAccess(
                 new KernelUplinks(),
                 XdpFeatures::hasZeroCopy,
                 XdpFeatures::hasMultiBufferZeroCopy,
+                BigTcpScope::probe,
                 PathMtuProbe::measure);
     }
 
     /** The same host for an inspection that sends no packets, and so measures no path. */
     public HostAccess withoutProbes() {
-        return new HostAccess(root, programs, uplinks, zeroCopy, multiBuffer, PathMtu::skipped);
+        return new HostAccess(
+                root, programs, uplinks, zeroCopy, multiBuffer, bigTcp, PathMtu::skipped);
     }
 
     private static String execute(List<String> command) throws IOException {

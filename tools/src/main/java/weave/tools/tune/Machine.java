@@ -108,14 +108,4 @@ public record Machine(
                 .mapToLong(line -> Long.parseLong(line.split(" ")[1], 16))
                 .sum();
     }
-
-    /** Whether the kernel has at least this version. */
-    boolean hasKernel(int major, int minor) {
-        if (!kernel.matches("[0-9]{1,4}\\.[0-9]{1,4}(\\D.*)?")) {
-            return false;
-        }
-        String[] parts = kernel.split("\\D");
-        int ownMajor = Integer.parseInt(parts[0]);
-        return ownMajor > major || (ownMajor == major && Integer.parseInt(parts[1]) >= minor);
-    }
 }

@@ -14,12 +14,24 @@ class TwoAddressesIT {
     @RegisterExtension final Lab lab = Lab.vxlan();
 
     @Test
-    void shouldSendFramesFromTheAddressThatTheConnectionHas() throws Exception {
+    void shouldSendFramesFromTheAddressThatTheConnectionHas() {
+        assertSendsFromTheSecondAddress(lab.host("two"));
+    }
+
+    /** Without the bypass, the source address comes from the tunnel key. */
+    @Test
+    void shouldSendFromThatAddressWhenTheKernelsVersionIsOlderThanItsFeatures() {
+        Host two = lab.host("two").by("setarch", "--uname-2.6", Host.WEAVED, "--no-bypass");
+        assertSendsFromTheSecondAddress(two);
+    }
+
+    private void assertSendsFromTheSecondAddress(Host two) {
         Host one = lab.host("one");
-        Host two = lab.host("two");
         lab.cable(one, two);
         one.namespace().ip("addr add 198.51.100.1/24 dev " + linkOf(one));
         two.namespace().ip("addr add " + SECOND + "/24 dev " + linkOf(two));
+        String route = "route replace 198.51.100.0/24 dev %s src %s";
+        two.namespace().ip(route.formatted(linkOf(two), two.address()));
         String others = "-A INPUT -s " + two.address() + " -j DROP";
         one.namespace().run(("iptables " + others).split(" ")).orFail();
         two.start();
@@ -31,7 +43,7 @@ class TwoAddressesIT {
         two.awaitCarriedBy("fastdp", one);
         left.awaitReaches(right, Host.SOON);
         right.awaitReaches(left, Host.SOON);
-        String dropped = one.namespace().run("iptables", "-nvxL", "INPUT").orFail();
+        String dropped = one.namespace().run("iptables", "-nvxL", "INPUT", "1").orFail();
         assertTrue(dropped.lines().anyMatch(line -> line.matches(" +0 +0 DROP.*")), dropped);
     }
 

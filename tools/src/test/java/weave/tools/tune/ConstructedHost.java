@@ -34,6 +34,8 @@ final class ConstructedHost implements HostAccess.Uplinks {
     /** The first is {@code eth0}. */
     final List<Link> links = new ArrayList<>(List.of(link(2, "eth0", "", 0, 0)));
 
+    BigTcpScope bigTcp = BigTcpScope.ROUTED;
+
     /** Runs the commands that have no entry in {@link #outputs}. */
     HostAccess.Programs programs =
             _ -> {
@@ -50,6 +52,7 @@ final class ConstructedHost implements HostAccess.Uplinks {
                         this,
                         _ -> Optional.of(true),
                         _ -> false,
+                        () -> bigTcp,
                         route -> PathMtu.probed(route, route.mtu()));
         write(CPU + "online", "0-63");
         for (int cpu = 0; cpu < 64; cpu++) {

@@ -119,6 +119,20 @@ class InspectionTest {
     }
 
     @Test
+    void shouldAdviseBigTcpByTheProbeWhenTheVersionSuggestsOtherwise() {
+        ConstructedHost host = new ConstructedHost(root, 2);
+        host.outputs.put(
+                "ip -d -j link show dev eth0",
+                "[{\"gso_max_size\": 65536, \"tso_max_size\": 524280}]");
+        host.bigTcp = BigTcpScope.NONE;
+        assertEquals(List.of(), advice(host.inspect(KERNEL), Topic.FLAGS));
+
+        host.write("/proc/sys/kernel/osrelease", "5.14.0-570.el9.x86_64");
+        host.bigTcp = BigTcpScope.ROUTED;
+        assertEquals(List.of("--big-tcp=on"), advice(host.inspect(KERNEL), Topic.FLAGS));
+    }
+
+    @Test
     void shouldAdviseRpsWhenTheNicHasOneQueue() {
         assertEquals(
                 List.of("echo ffff0000 > /sys/class/net/eth0/queues/rx-0/rps_cpus"),

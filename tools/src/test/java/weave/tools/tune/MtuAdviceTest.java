@@ -68,6 +68,7 @@ class MtuAdviceTest {
                         host,
                         host.access.zeroCopy(),
                         _ -> hasMultiBuffer,
+                        host.access.bigTcp(),
                         route -> PathMtu.probed(route, carried.getOrDefault(route.peer(), 0)));
         return Inspection.of(access, daemon, List.of(peers), Optional.of("eth0"));
     }

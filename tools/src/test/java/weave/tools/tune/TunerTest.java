@@ -80,6 +80,7 @@ class TunerTest {
                         access.uplinks(),
                         access.zeroCopy(),
                         access.multiBuffer(),
+                        access.bigTcp(),
                         access.probe()),
                 lines::add);
     }

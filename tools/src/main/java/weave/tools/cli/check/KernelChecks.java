@@ -5,22 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import weave.linux.call.CallState;
 import weave.linux.call.Clocks;
+import weave.tools.host.firewall.MissingModuleException;
 
 /** What the kernel and its settings offer. */
 final class KernelChecks {
-    private static final Pattern RELEASE = Pattern.compile("([0-9]+)\\.([0-9]+).*");
-    private static final int MINOR_BASE = 1000;
-
-    /** UDP_GRO came with 5.0, UDP super-frames of a TAP with 6.2. */
-    private static final int UDP_GRO_SINCE = 5 * MINOR_BASE;
-
-    private static final int TAP_USO_SINCE = 6 * MINOR_BASE + 2;
-
     /** Bit of {@code <linux/capability.h>}. */
     private static final int CAP_NET_ADMIN = 12;
 
@@ -43,7 +34,13 @@ final class KernelChecks {
     }
 
     List<CheckLine> all() {
-        return List.of(privileges(), release(), tun(), bridgeFilter(), processor(), clock());
+        return List.of(
+                privileges(),
+                release(UdpOffloads.probe()),
+                tun(),
+                bridgeFilter(),
+                processor(),
+                clock());
     }
 
     CheckLine privileges() {
@@ -59,24 +56,16 @@ final class KernelChecks {
                 : CheckLine.fail("privileges", "no CAP_NET_ADMIN", "run weaved and weave as root");
     }
 
-    CheckLine release() {
+    CheckLine release(UdpOffloads offloads) {
         String release = text("proc/sys/kernel/osrelease");
-        Matcher matcher = RELEASE.matcher(release);
-        if (!matcher.matches()) {
-            return CheckLine.warn("kernel", "release " + release, "unknown version format");
-        }
-        int version =
-                Integer.parseInt(matcher.group(1)) * MINOR_BASE
-                        + Integer.parseInt(matcher.group(2));
-        if (version < UDP_GRO_SINCE) {
+        if (!offloads.hasGro()) {
             return CheckLine.warn(
                     "kernel", release + " has no UDP GRO", "5.0 and later are faster");
         }
-        if (version < TAP_USO_SINCE) {
-            return CheckLine.ok(
-                    "kernel", release + "; UDP between containers is faster from 6.2 on");
-        }
-        return CheckLine.ok("kernel", release);
+        return offloads.hasTapSegmentation().orElse(true)
+                ? CheckLine.ok("kernel", release)
+                : CheckLine.ok(
+                        "kernel", release + "; UDP between containers is faster from 6.2 on");
     }
 
     CheckLine tun() {
@@ -94,7 +83,14 @@ final class KernelChecks {
 
     /** With it on, every frame on a bridge goes through iptables, whose FORWARD may drop it. */
     CheckLine bridgeFilter() {
-        if (!text("proc/sys/net/bridge/bridge-nf-call-iptables").equals("1")) {
+        String setting = text("proc/sys/net/bridge/bridge-nf-call-iptables");
+        if (setting.isEmpty() && isKubernetesNode()) {
+            return CheckLine.warn(
+                    "bridge filter",
+                    "br_netfilter is not loaded, so pods may not reach services on their own node",
+                    "modprobe br_netfilter; if it is not found, " + MissingModuleException.REMEDY);
+        }
+        if (!setting.equals("1")) {
             return CheckLine.ok("bridge filter", "off");
         }
         String rules = forwardRules.get().strip();
@@ -105,8 +101,7 @@ final class KernelChecks {
         String accepted = "-A FORWARD -i " + bridge + " -o " + bridge + " -j ACCEPT";
         // Answers of Kubernetes' services need it on. Where kube-proxy uses nftables, only the
         // kubelet's folder tells of them.
-        boolean isOptional =
-                !rules.contains("KUBE-") && Files.notExists(root.resolve("var/lib/kubelet"));
+        boolean isOptional = !rules.contains("KUBE-") && !isKubernetesNode();
         return rules.lines().anyMatch(line -> line.strip().equals(accepted))
                 ? CheckLine.ok("bridge filter", "on; FORWARD accepts frames between containers")
                 : CheckLine.warn(
@@ -116,6 +111,12 @@ final class KernelChecks {
                                 + (isOptional
                                         ? ", or sysctl net.bridge.bridge-nf-call-iptables=0"
                                         : ""));
+    }
+
+    /** Also in the DaemonSet's pod, which does not see the kubelet's folder. */
+    private boolean isKubernetesNode() {
+        return Stream.of("var/lib/kubelet", "var/run/secrets/kubernetes.io")
+                .anyMatch(folder -> Files.exists(root.resolve(folder)));
     }
 
     CheckLine processor() {

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import weave.tools.cli.check.CheckLine.Level;
@@ -34,13 +35,7 @@ class ChecksTest {
     void shouldTellWhatTheKernelLacks() throws IOException {
         KernelChecks checks = new KernelChecks(root, "weave", () -> forwardRules);
         assertEquals(Level.FAIL, checks.tun().level());
-        assertEquals(Level.WARN, checks.release().level());
         assertEquals(Level.OK, checks.bridgeFilter().level());
-        write("proc/sys/kernel/osrelease", "4.19.0-27-amd64");
-        assertEquals(Level.WARN, checks.release().level());
-        write("proc/sys/kernel/osrelease", "6.1.0-44-amd64");
-        assertEquals(Level.OK, checks.release().level());
-        assertTrue(checks.release().text().contains("from 6.2 on"));
         write("proc/sys/net/bridge/bridge-nf-call-iptables", "1");
         assertEquals(Level.WARN, checks.bridgeFilter().level());
         forwardRules += "-A FORWARD -i docker0 -o docker0 -j ACCEPT\n";
@@ -56,6 +51,27 @@ class ChecksTest {
         assertEquals(Level.WARN, ofAnother.bridgeFilter().level());
         write("dev/net/tun", "");
         assertEquals(Level.OK, checks.tun().level());
+    }
+
+    @Test
+    void shouldGoByTheOffloadsWhenTheVersionSuggestsOthers() throws IOException {
+        KernelChecks checks = new KernelChecks(root, "weave", () -> forwardRules);
+        write("proc/sys/kernel/osrelease", "4.18.0-553.el8_10.x86_64");
+        CheckLine backported = checks.release(new UdpOffloads(true, Optional.of(true)));
+        assertEquals(CheckLine.ok("kernel", "4.18.0-553.el8_10.x86_64"), backported);
+        assertEquals(backported, checks.release(new UdpOffloads(true, Optional.empty())));
+        write("proc/sys/kernel/osrelease", "6.12.0");
+        UdpOffloads onlyGro = new UdpOffloads(true, Optional.of(false));
+        assertTrue(checks.release(onlyGro).text().contains("from 6.2 on"));
+        assertEquals(Level.WARN, checks.release(new UdpOffloads(false, Optional.empty())).level());
+    }
+
+    @Test
+    void shouldNameThePackageWhenAKubernetesNodeLacksBrNetfilter() throws IOException {
+        KernelChecks checks = new KernelChecks(root, "weave", () -> forwardRules);
+        Files.createDirectories(root.resolve("var/lib/kubelet"));
+        assertEquals(Level.WARN, checks.bridgeFilter().level());
+        assertTrue(checks.bridgeFilter().line().contains("kernel-modules-extra"));
     }
 
     @Test

@@ -2,18 +2,23 @@ package weave.kernel.vxlan.program;
 
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_map_lookup_elem;
 import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_get_tunnel_key;
+import static weave.linux.bpf.BpfHelpers.BPF_FUNC_skb_set_tunnel_key;
 import static weave.linux.bpf.Condition.EQUAL;
 import static weave.linux.bpf.Condition.NOT_EQUAL;
 import static weave.linux.bpf.Register.R0;
 import static weave.linux.bpf.Register.R1;
+import static weave.linux.bpf.Register.R10;
 import static weave.linux.bpf.Register.R2;
 import static weave.linux.bpf.Register.R3;
 import static weave.linux.bpf.Register.R4;
 import static weave.linux.bpf.Register.R6;
 
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import weave.kernel.vxlan.maps.DatapathMaps;
 import weave.linux.bpf.BpfAssembler;
 import weave.linux.bpf.BpfConstants;
+import weave.linux.bpf.BpfProgram;
 import weave.linux.bpf.BpfTunnelKey;
 import weave.linux.bpf.Label;
 import weave.linux.bpf.Location;
@@ -24,17 +29,33 @@ import weave.linux.bpf.Register;
  * changes R0 to R5.
  */
 final class TunnelAddresses {
-    /**
-     * The length of a tunnel key without the local address, which kernels before 6.0 do not know.
-     */
+    /** The length of a tunnel key without the local address, which older kernels do not know. */
     private static final int OLD_KEY_LENGTH = 28;
+
+    private static final int PROBE_FRAME_LENGTH = 64;
 
     private TunnelAddresses() {}
 
-    /** The length of a tunnel key for this kernel. */
+    /**
+     * The length of a tunnel key for this kernel. Distributions backport the longer key, and the
+     * verifier accepts any length, so a program has to try it.
+     *
+     * @throws weave.linux.LinuxException if the kernel does not run that program
+     */
     static int keyLength() {
-        String major = System.getProperty("os.version").split("[.]")[0];
-        return Integer.parseInt(major) >= 6 ? (int) BpfTunnelKey.SIZE : OLD_KEY_LENGTH;
+        int length = (int) BpfTunnelKey.SIZE;
+        Location key = new Location(R10, -length, length);
+        BpfAssembler asm = new BpfAssembler();
+        for (int at = 0; at < length; at += Integer.BYTES) {
+            asm.store(key.slice(at, Integer.BYTES), 0);
+        }
+        asm.address(R2, key).mov(R3, length).mov(R4, 0).call(BPF_FUNC_skb_set_tunnel_key).exit();
+        int type = BpfConstants.BPF_PROG_TYPE_SCHED_CLS;
+        try (BpfProgram probe = BpfProgram.load("weave_key", type, asm.assemble());
+                Arena arena = Arena.ofConfined()) {
+            MemorySegment frame = arena.allocate(PROBE_FRAME_LENGTH);
+            return probe.testRun(frame, frame).result() == 0 ? length : OLD_KEY_LENGTH;
+        }
     }
 
     /** The remote address in the key. An IPv4 address is its first word. */
