@@ -22,15 +22,6 @@ public final class KernelModules implements AfterEachCallback {
 
     private static final String MOVED = ".removed";
 
-    /** Pooled threads keep the namespaces of earlier tests alive, whose rules hold modules. */
-    private static final String UNLOAD =
-            """
-            stat -Lc '%i %n' /proc/$PPID/task/*/ns/net | sort -uk1,1 | while read -r _ net; do
-                nsenter --net=$net nft flush ruleset
-            done
-            rmmod "$@"; true
-            """;
-
     private final List<Path> removed = new ArrayList<>();
 
     /**
@@ -48,6 +39,7 @@ public final class KernelModules implements AfterEachCallback {
                 removed.add(file);
             }
         }
+        // The namespaces of earlier tests release their modules in the background.
         Await.until(
                 () -> "unloaded: " + loaded(names),
                 Duration.ofMinutes(2),
@@ -65,9 +57,7 @@ public final class KernelModules implements AfterEachCallback {
     /** Returns whether there were none. */
     private static boolean unload(List<String> modules) {
         if (!modules.isEmpty()) {
-            List<String> command = new ArrayList<>(List.of("sh", "-c", UNLOAD, "sh"));
-            command.addAll(modules);
-            Commands.run(command, "");
+            Commands.run(List.of("sh", "-c", "rmmod " + String.join(" ", modules) + "; true"), "");
         }
         return modules.isEmpty();
     }

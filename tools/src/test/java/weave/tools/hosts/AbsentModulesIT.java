@@ -8,16 +8,24 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
 import weave.testkit.InNewerKernelLab;
 import weave.testkit.NetworkNamespace;
 import weave.tools.host.firewall.KernelModules;
 
-/** A daemon on a host that has iptables without its kernel modules, as RHEL 10's images do. */
+/**
+ * A daemon on a host that has iptables without its kernel modules, as RHEL 10's images do. The
+ * namespace of an earlier daemon can outlive its test and hold those modules, so this class's name
+ * sorts first among the lab's tests with daemons.
+ */
 @InNewerKernelLab
-class MissingModulesIT {
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class AbsentModulesIT {
     private static final String[] FLAGS = {
         "--ipalloc-init=consensus=1", "--refuse-container-peers", "--password=unbreakable"
     };
@@ -37,6 +45,7 @@ class MissingModulesIT {
     @RegisterExtension final Lab lab = Lab.vxlan();
 
     @Test
+    @Order(1)
     void shouldUseNftUntilTheModulesAreInstalled() throws IOException {
         modules.remove(KernelModules.EXTRA);
         Host host = lab.host("one");
