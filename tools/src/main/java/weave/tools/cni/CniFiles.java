@@ -133,7 +133,7 @@ public final class CniFiles {
      * @return lines that say what was done
      */
     public List<String> installConfiguration() throws IOException {
-        if (!updateConfiguration(false)) {
+        if (!updateConfiguration(/* keepsHairpin= */ false, /* needsNftables= */ false)) {
             return List.of(kept(configuration()));
         }
         return find(GeneratedConfiguration.PORTMAP).isPresent()
@@ -148,9 +148,10 @@ public final class CniFiles {
      * may find them in other folders.
      *
      * @param keepsHairpin whether an existing {@code hairpinMode} takes precedence
+     * @param needsNftables whether iptables lacks its kernel modules
      * @return whether the file was written
      */
-    boolean updateConfiguration(boolean keepsHairpin) throws IOException {
+    boolean updateConfiguration(boolean keepsHairpin, boolean needsNftables) throws IOException {
         String text =
                 hasConfiguration() ? new String(read(configuration()), StandardCharsets.UTF_8) : "";
         Optional<GeneratedConfiguration> before = GeneratedConfiguration.recognize(text);
@@ -172,7 +173,11 @@ public final class CniFiles {
                 before.filter(_ -> keepsHairpin)
                         .map(GeneratedConfiguration::hairpin)
                         .orElse(hairpin);
-        String wanted = new GeneratedConfiguration(isHairpin, chained, offersNewest).text();
+        // It stays, because portmap deletes a container's rules only in the configured backend.
+        boolean usesNftables =
+                needsNftables || before.filter(GeneratedConfiguration::usesNftables).isPresent();
+        String wanted =
+                new GeneratedConfiguration(isHairpin, chained, offersNewest, usesNftables).text();
         if (wanted.equals(text)) {
             return false;
         }

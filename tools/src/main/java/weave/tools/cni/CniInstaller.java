@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import weave.tools.daemon.findings.Finding;
 import weave.tools.daemon.findings.Finding.Severity;
 import weave.tools.daemon.findings.Reasons;
@@ -29,6 +30,7 @@ final class CniInstaller implements AutoCloseable {
 
     private final CniFiles files;
     private final ProgramSource program;
+    private final BooleanSupplier needsNftables;
     private final Task task = new Task("cni files", this::run).every(INTERVAL);
     private boolean hasInstalledPrograms;
     private boolean hasSuppliedLoopback;
@@ -40,7 +42,8 @@ final class CniInstaller implements AutoCloseable {
         Path path() throws IOException;
     }
 
-    CniInstaller(CniFiles files, ProgramSource program) {
+    CniInstaller(CniFiles files, ProgramSource program, BooleanSupplier needsNftables) {
+        this.needsNftables = needsNftables;
         this.files = files;
         this.program = program;
     }
@@ -102,7 +105,8 @@ final class CniInstaller implements AutoCloseable {
             return;
         }
         try {
-            if (files.updateConfiguration(hasInstalledConfiguration)) {
+            if (files.updateConfiguration(
+                    hasInstalledConfiguration, needsNftables.getAsBoolean())) {
                 LOG.log(Level.INFO, CniFiles.written(files.configuration()));
             }
             hasInstalledConfiguration = true;

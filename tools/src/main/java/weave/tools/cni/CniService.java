@@ -87,7 +87,11 @@ public final class CniService implements Service {
         this.mayInstall = mayInstall;
         this.annotations = new AnnotationCheck(limits);
         this.installer =
-                files.map(all -> new CniInstaller(all, () -> Distribution.program("weave-cni")));
+                files.map(all ->
+                        new CniInstaller(
+                                all,
+                                () -> Distribution.program("weave-cni"),
+                                () -> target.firewall().replacesIptables()));
     }
 
     /** Rewrites a message for users: each attachment's ident becomes its container's name. */

@@ -11,14 +11,18 @@ import java.util.StringJoiner;
  * @param hairpin the value of {@code hairpinMode}
  * @param chained those of {@link #CHAINABLE} that follow our plugin, in that order
  * @param offersNewestVersion whether runtimes may use version 1.1.0 of the specification
+ * @param usesNftables whether portmap is told to; by itself it takes any iptables that is installed
  */
-record GeneratedConfiguration(boolean hairpin, List<String> chained, boolean offersNewestVersion) {
+record GeneratedConfiguration(
+        boolean hairpin, List<String> chained, boolean offersNewestVersion, boolean usesNftables) {
     static final String PORTMAP = "portmap";
     static final String BANDWIDTH = "bandwidth";
     static final List<String> CHAINABLE = List.of(PORTMAP, BANDWIDTH);
 
     /** Tells our plugin that {@code bandwidth} will limit a container. */
     private static final String LIMITS_CAPABILITY = " \"bandwidth\": true,";
+
+    private static final String NFTABLES = " \"backend\": \"nftables\",";
 
     /** Empty unless this or an earlier version has written exactly this text. */
     static Optional<GeneratedConfiguration> recognize(String text) {
@@ -28,7 +32,8 @@ record GeneratedConfiguration(boolean hairpin, List<String> chained, boolean off
                 new GeneratedConfiguration(
                         text.contains("\"hairpinMode\": true"),
                         chained,
-                        text.contains("\"cniVersions\""));
+                        text.contains("\"cniVersions\""),
+                        text.contains(NFTABLES));
         String generated = candidate.text();
         // Earlier versions wrote the same without one capability.
         return text.equals(generated) || text.equals(generated.replace(LIMITS_CAPABILITY, ""))
@@ -46,8 +51,9 @@ record GeneratedConfiguration(boolean hairpin, List<String> chained, boolean off
                         + " \"mac\": true, \"io.kubernetes.cri.pod-annotations\": true}}");
         if (chained.contains(PORTMAP)) {
             plugins.add(
-                    "{\"type\": \"portmap\", \"snat\": true, \"capabilities\": {\"portMappings\":"
-                            + " true}}");
+                    "{\"type\": \"portmap\", \"snat\": true,"
+                            + (usesNftables ? NFTABLES : "")
+                            + " \"capabilities\": {\"portMappings\": true}}");
         }
         if (chained.contains(BANDWIDTH)) {
             plugins.add("{\"type\": \"bandwidth\", \"capabilities\": {\"bandwidth\": true}}");

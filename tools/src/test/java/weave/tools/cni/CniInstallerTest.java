@@ -27,6 +27,7 @@ class CniInstallerTest {
     private Path configuration;
     private Path source;
     private CniInstaller installer;
+    private boolean needsNftables;
 
     @BeforeEach
     void createFolders(@TempDir Path folder) throws IOException {
@@ -36,8 +37,21 @@ class CniInstallerTest {
         source = Files.writeString(folder.resolve("weave-cni"), "current");
         installer =
                 new CniInstaller(
-                        new CniFiles(List.of(programs), configurations, true), () -> source);
+                        new CniFiles(List.of(programs), configurations, true),
+                        () -> source,
+                        () -> needsNftables);
         install("portmap");
+    }
+
+    @Test
+    void shouldKeepPortmapOnNftablesWhenIptablesHasLackedItsModules() throws IOException {
+        installer.run();
+        assertFalse(Files.readString(configuration).contains("backend"));
+        for (boolean isLacking : List.of(true, false)) {
+            needsNftables = isLacking;
+            installer.run();
+            assertTrue(Files.readString(configuration).contains("\"backend\": \"nftables\""));
+        }
     }
 
     private void install(String plugin) throws IOException {
