@@ -236,7 +236,7 @@ check_named_jdks() {
         name=WEAVED_JDK_${architecture^^}
         [ -n "${!name:-}" ] || continue
         home=$(realpath -m -- "${!name}")
-        is_jdk "$home" $architecture \
+        is_jdk "$home" "$architecture" \
             || die "$name: $home is not a JDK $JDK_FEATURE_MIN or later for Linux with glibc on $architecture:" \
                 "name the folder that has its bin/javac"
         export "$name=$home"
@@ -353,6 +353,7 @@ download_host_software() (
     rm -rf "$folder" && mkdir -p "$folder/partial" || exit
     patiently downloading apt_quietly -o APT::Sandbox::User=root -o "Dir::Cache::archives=$folder" \
         --download-only "${request[@]}" || die "apt-get could not download firewalld, ufw and systemd-resolved"
+    # shellcheck source=/dev/null # linted with its other readers
     . "$top/tools/src/debian.sh"
     use_debian "$(native_architecture)" "${DEBIAN_13[@]}"
     mkdir "$folder/firewalld-2" && cd "$folder/firewalld-2" || exit

@@ -41,10 +41,7 @@ record FirewalldFindings(FirewallService.Settings settings, FirewalldZone zone, 
     /** Whether our zone and its policy apply to the bridge. */
     boolean isZoneInEffect() {
         return zoneOf(bridge()).equals(zone.name())
-                && rules
-                        .verdict(packet(bridge(), NeededTraffic.OTHER_LINK))
-                        .chains()
-                        .stream()
+                && rules.verdict(packet(bridge(), NeededTraffic.OTHER_LINK)).chains().stream()
                         .anyMatch(chain -> chain.endsWith(zone.policy()));
     }
 

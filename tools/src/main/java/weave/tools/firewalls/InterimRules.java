@@ -42,8 +42,7 @@ record InterimRules(String bridge, String comment) {
         String forward = (firewalld.hasChain("FWDI_" + zone) ? "FWDI_" : "FWD_") + zone + "_allow";
         if (!(firewalld instanceof FirewalldRuleset)) {
             for (IpFamily family : IpFamily.values()) {
-                replaceInIptables(
-                        family, iptablesRules(family, input, forward, dnsPort));
+                replaceInIptables(family, iptablesRules(family, input, forward, dnsPort));
             }
             return Optional.empty();
         }

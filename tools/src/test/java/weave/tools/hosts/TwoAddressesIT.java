@@ -30,8 +30,8 @@ class TwoAddressesIT {
         lab.cable(one, two);
         one.namespace().ip("addr add 198.51.100.1/24 dev " + linkOf(one));
         two.namespace().ip("addr add " + SECOND + "/24 dev " + linkOf(two));
-        String route = "route replace 198.51.100.0/24 dev %s src %s";
-        two.namespace().ip(route.formatted(linkOf(two), two.address()));
+        two.namespace()
+                .ip("route replace 198.51.100.0/24 dev " + linkOf(two) + " src " + two.address());
         String others = "-A INPUT -s " + two.address() + " -j DROP";
         one.namespace().run(("iptables " + others).split(" ")).orFail();
         two.start();

@@ -92,7 +92,8 @@ final class FirewalledHosts implements AutoCloseable {
         for (Path file : packages("firewalld-2")) {
             machine.copy(file, "/tmp/" + file.getFileName());
         }
-        machine.run("dpkg -i --force-unsafe-io --force-depends /tmp/*.deb; systemctl stop firewalld");
+        machine.run(
+                "dpkg -i --force-unsafe-io --force-depends /tmp/*.deb; systemctl stop firewalld");
     }
 
     private static List<Path> packages(String subfolder) throws IOException {

@@ -38,7 +38,7 @@ final class EnvironmentVariables {
 
     /** Scripts that only the build runs. */
     private static final Pattern UNSHIPPED =
-            Pattern.compile("build/.*|c/build|package/(stage|runtime\\.sh|machine-code\\.sh)");
+            Pattern.compile("build/.*|c/build|package/(stage|(glibc|runtime|machine-code)\\.sh)");
 
     private static final Pattern SHELL = Pattern.compile("#!.*sh\\b");
     private static final Pattern SHELL_READ = Pattern.compile("\\$\\{?#?([A-Z][A-Z0-9_]*)");

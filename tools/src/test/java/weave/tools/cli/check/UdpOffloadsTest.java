@@ -10,8 +10,7 @@ import weave.testkit.Privileged;
 
 @Privileged
 class UdpOffloadsTest {
-    @Test
-    void shouldAgreeWithEthtoolWhenProbingThisKernel() {
+    private static void assertProbeAgreesWithEthtool() {
         try (NetworkNamespace host = NetworkNamespace.create("offloads")) {
             host.ip("tuntap add tap0 mode tap");
             String features = host.run("ethtool", "-k", "tap0").orFail();
@@ -21,8 +20,13 @@ class UdpOffloadsTest {
     }
 
     @Test
+    void shouldAgreeWithEthtoolWhenProbingThisKernel() {
+        assertProbeAgreesWithEthtool();
+    }
+
+    @Test
     @InKernelLab
     void shouldAgreeWithEthtoolWhenProbingAnOlderKernel() {
-        shouldAgreeWithEthtoolWhenProbingThisKernel();
+        assertProbeAgreesWithEthtool();
     }
 }

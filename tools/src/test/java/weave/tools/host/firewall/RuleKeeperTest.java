@@ -69,8 +69,9 @@ class RuleKeeperTest {
                 rules=$(cat); export XTABLES_LOCKFILE=%s/lock
                 case $rules in *MASQUERADE*) set -- flock $XTABLES_LOCKFILE $1 -w 1 --noflush; esac
                 echo "$rules" | "$@"
-                """;
-        Firewall firewall = restoringBy(holdingLock.formatted(folder));
+                """
+                        .formatted(folder);
+        Firewall firewall = restoringBy(holdingLock);
         look(firewall);
 
         assertTrue(firewall.trouble().orElseThrow().contains("lock"));
