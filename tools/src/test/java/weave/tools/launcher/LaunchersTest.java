@@ -15,9 +15,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the real launchers with JDKs that only tell how they were called. */
+/** Runs the real launchers, mostly with JDKs that only tell how they were called. */
 class LaunchersTest {
     private static final Path SOURCE = Path.of("src/main/dist").toAbsolutePath();
 
@@ -178,6 +179,22 @@ class LaunchersTest {
         environment.put("WEAVED_JAVA_OPTS", "-Xmx1g -Dx=*");
         String out = run("weaved").out;
         assertTrue(out.contains("argument: -Xmx1g\nargument: -Dx=*\n"), out);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-XX:MaxRAM=320m, 160",
+        "-XX:MaxRAM=1g, 512",
+        "-XX:MaxRAM=200g, 512",
+        "-XX:MaxRAM=1g -Xmx800m, 800"
+    })
+    void shouldFitTheHeapWhenMemoryIsLimited(String options, long heapMebibytes) throws Exception {
+        String file = "libexec/system-calls.options";
+        Files.copy(SOURCE.resolve(file), dist.resolve(file));
+        environment.put("WEAVED_JAVA_HOME", System.getProperty("java.home"));
+        environment.put("WEAVED_JAVA_OPTS", options + " -XX:+PrintCommandLineFlags -version");
+        String out = run("weaved").out;
+        assertTrue(out.contains("-XX:MaxHeapSize=" + (heapMebibytes << 20) + " "), out);
     }
 
     private Outcome run(String program, String... arguments) throws Exception {
