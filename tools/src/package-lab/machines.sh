@@ -5,6 +5,8 @@
 MACHINE=$top/tools/src/test/package/machine
 # By machine: the pid of its `unshare`.
 declare -A launchers=()
+BOOT_SECONDS=120
+COMMAND_SECONDS=300
 
 # make_disk NAME RELEASE PACKAGES: a minimal system with systemd and these further packages. It trusts
 # the certificate authorities that this machine's operator has added, as a proxy may require.
@@ -20,9 +22,9 @@ make_disk() {
 
 init_of() { pgrep -P "${launchers[$1]}"; }
 
-# on NAME COMMANDS: a shell of the machine runs them, and all have to succeed within five minutes.
+# on NAME COMMANDS: a shell of the machine runs them, and all have to succeed within COMMAND_SECONDS.
 on() {
-    timeout 300 nsenter -a -t "$(init_of "$1")" env -i HOME=/root LC_ALL=C.UTF-8 \
+    timeout "$COMMAND_SECONDS" nsenter -a -t "$(init_of "$1")" env -i HOME=/root LC_ALL=C.UTF-8 \
         PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive sh -ec "$2" </dev/null >>"$work/log" 2>&1
 }
 
@@ -35,7 +37,7 @@ is_up() {
 boot() {
     "$MACHINE" "weaved-lab-$$-$1" "$work/${2:-$1}" >>"$work/log" 2>&1 &
     launchers[$1]=$!
-    until_true 120 is_up "$1" && return
+    until_true "$BOOT_SECONDS" is_up "$1" && return
     on "$1" 'systemctl --failed; journalctl -n 20' || true
     die "the machine $1 does not boot"
 }
