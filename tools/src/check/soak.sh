@@ -56,6 +56,9 @@ install-readme       -                -                soak_script package-lab r
 install-check        -                -                soak_script package-lab check
 install-hosts        -                -                soak_script package-lab hosts rollback
 install-packages     -                -                soak_script package-lab bullseye bookworm trixie rpm
+cgroup2-service      -                -                soak_script cgroup-lab service
+cgroup2-cpus         -                -                soak_script cgroup-lab cpus
+cgroup2-pod          -                -                soak_script cgroup-lab pod
 arm64-4k             -                -                soak_script arm64-lab --pages 4k
 arm64-16k            -                -                soak_script arm64-lab --pages 16k
 '
