@@ -66,6 +66,7 @@ depmod                          kmod                quick hosts lab guest
 setpriv                         util-linux          hosts lab
 xz                              xz-utils            lab guest
 zstd                            zstd                lab
+mkfs.ext4                       e2fsprogs           lab
 '
 # Programs whose name another package uses too, with other options: the command, an argument, and a
 # pattern that only the right one then prints.

@@ -24,7 +24,8 @@ seLinuxOptions: {type: spc_t, level: s0}
 # false: no SYS_MODULE and no /lib/modules. The node must then load br_netfilter itself.
 loadKernelModules: true
 
-# The heap is limited to 512 MB, and `weave` in the same container has its own. A CPU limit would delay frames.
+# The heap takes at most 512 MB or half of the limit, and `weave` in the same container has its own.
+# A CPU limit would delay frames.
 resources:
   requests: {cpu: 50m, memory: 256Mi}
   limits: {memory: 1Gi}
