@@ -11,7 +11,7 @@ import java.util.StringJoiner;
  * @param hairpin the value of {@code hairpinMode}
  * @param chained those of {@link #CHAINABLE} that follow our plugin, in that order
  * @param offersNewestVersion whether runtimes may use version 1.1.0 of the specification
- * @param usesNftables whether portmap is told to; by itself it takes any iptables that is installed
+ * @param usesNftables whether portmap's backend is nftables; its default is any installed iptables
  */
 record GeneratedConfiguration(
         boolean hairpin, List<String> chained, boolean offersNewestVersion, boolean usesNftables) {

@@ -102,16 +102,13 @@ record FirewalldFindings(FirewallService.Settings settings, FirewalldZone zone, 
     }
 
     /** Changes the runtime and the permanent configuration, so that no reload is needed. */
-    private static String inBoth(String options) {
-        return "run firewall-cmd " + options + " && " + PERMANENT + options;
-    }
-
     private String opening(String uplinkZone, List<Packet> closed) {
         String ports =
                 closed.stream()
                         .map(one -> "--add-port=" + one.port() + "/" + one.protocolName())
                         .collect(Collectors.joining(" "));
-        return inBoth("--zone=" + uplinkZone + " " + ports);
+        String options = "--zone=" + uplinkZone + " " + ports;
+        return "run firewall-cmd " + options + " && " + PERMANENT + options;
     }
 
     private String remedy(NeededTraffic traffic, Optional<String> obstacle) throws IOException {

@@ -11,6 +11,7 @@ import weave.tools.host.firewall.Commands;
 import weave.tools.host.firewall.FirewallException;
 import weave.tools.host.firewall.IpFamily;
 import weave.tools.host.firewall.Iptables;
+import weave.tools.host.firewall.WantedTable;
 
 /**
  * Stands in for the bridge's zone while firewalld must not be reloaded: the zone's rules, for the
@@ -126,7 +127,7 @@ record InterimRules(String bridge, String comment) {
         if (ofHost.isEmpty()) {
             return;
         }
-        Iptables iptables = family == IpFamily.IPV4 ? ofHost.get() : ofHost.get().forIpv6();
+        Iptables iptables = family.programs(ofHost.get());
         List<String> script = new ArrayList<>();
         iptables.save("filter")
                 .byChain()
@@ -135,8 +136,6 @@ record InterimRules(String bridge, String comment) {
                                 .filter(rule -> rule.contains(" --comment " + comment + " "))
                                 .forEach(rule -> script.add("-D " + chain + " " + rule)));
         script.addAll(rules);
-        if (!script.isEmpty()) {
-            iptables.restore("*filter\n" + String.join("\n", script) + "\nCOMMIT\n");
-        }
+        WantedTable.script("filter", script).ifPresent(iptables::restore);
     }
 }

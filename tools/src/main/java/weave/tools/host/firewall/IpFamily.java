@@ -43,7 +43,7 @@ public enum IpFamily {
     }
 
     /** This family's programs from the same set as those for IPv4. */
-    Iptables programs(Iptables ipv4) {
+    public Iptables programs(Iptables ipv4) {
         return this == IPV4 ? ipv4 : ipv4.forIpv6();
     }
 

@@ -151,7 +151,7 @@ public record WantedTable(
     }
 
     /** The input of {@code iptables-restore} for these commands; empty if there are none. */
-    static Optional<String> script(String table, List<String> lines) {
+    public static Optional<String> script(String table, List<String> lines) {
         return lines.isEmpty()
                 ? Optional.empty()
                 : Optional.of("*" + table + "\n" + String.join("\n", lines) + "\nCOMMIT\n");

@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A network manager, and how it is told to leave links alone. */
+/** A network manager, and the configuration that exempts links from it. */
 public enum Manager {
     NETWORKD("systemd-networkd"),
     NETWORK_MANAGER("NetworkManager");
