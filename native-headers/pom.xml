@@ -7,7 +7,7 @@
     <parent>
         <groupId>org.weaved</groupId>
         <artifactId>weaved</artifactId>
-        <version>0.2.0</version>
+        <version>0.3.0</version>
     </parent>
 
     <artifactId>native-headers</artifactId>

@@ -16,7 +16,7 @@ JQ_LOGINS='
 
 check_push_name() {
     [[ $1 =~ ^[a-zA-Z0-9.-]+(:[0-9]+)?(/[a-z0-9._-]+)+:[a-zA-Z0-9._-]+$ ]] \
-        || refuse "--push wants REGISTRY/NAME:TAG, such as registry.example.org/weaved:0.2.0, not $1"
+        || refuse "--push wants REGISTRY/NAME:TAG, such as registry.example.org/weaved:0.3.0, not $1"
 }
 
 # check_push NAME: ends the program unless the registry accepts uploads to that repository. Sets what

@@ -4,4 +4,4 @@ kind: Kustomization
 resources: [weave.yaml]
 images:
 - name: localhost/weaved
-  newTag: 0.2.0
+  newTag: 0.3.0

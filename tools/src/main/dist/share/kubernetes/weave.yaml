@@ -131,7 +131,7 @@ spec:
       - operator: Exists
       containers:
       - name: weave
-        image: localhost/weaved:0.2.0
+        image: localhost/weaved:0.3.0
         command: [/usr/lib/weaved/libexec/kubernetes]
         env:
         # Settings, such as {name: IPALLOC_RANGE, value: 10.32.0.0/12}: see docs/operating/kubernetes-reference.md.

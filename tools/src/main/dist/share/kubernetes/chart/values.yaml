@@ -1,7 +1,7 @@
 # The manual's page operating/kubernetes-reference.md describes these values. The defaults produce ../weave.yaml.
 
 # With a tag or a digest.
-image: localhost/weaved:0.2.0
+image: localhost/weaved:0.3.0
 imagePullSecrets: []
 
 # The daemon's settings: the variables in the manual's page operating/kubernetes-reference.md.

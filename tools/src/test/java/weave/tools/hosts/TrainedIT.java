@@ -43,7 +43,7 @@ class TrainedIT {
     void shouldUseWhatWasLearnedWhenTheFolderWasCopied(String program) throws Exception {
         String out = run(program, "-Xlog:aot:stdout");
         assertTrue(out.contains(USED), out);
-        assertTrue(out.contains("0.2.0"), out);
+        assertTrue(out.contains("0.3.0"), out);
     }
 
     /** The training run ignores error responses, so only the cache shows that a request worked. */
