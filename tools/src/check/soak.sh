@@ -54,7 +54,8 @@ nics-2               ZeroCopyI        ZeroCopyV        soak_tagged soak&guest
 nics-3               ZeroCopyV        -                soak_tagged soak&guest
 install-readme       -                -                soak_script package-lab readme
 install-check        -                -                soak_script package-lab check
-install-hosts        -                -                soak_script package-lab hosts rollback
+install-hosts        -                -                soak_script package-lab hosts
+install-rollback     -                -                soak_script package-lab rollback members
 install-packages     -                -                soak_script package-lab bullseye bookworm trixie rpm
 cgroup2-service      -                -                soak_script cgroup-lab service
 cgroup2-cpus         -                -                soak_script cgroup-lab cpus

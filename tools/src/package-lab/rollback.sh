@@ -1,10 +1,11 @@
 # shellcheck shell=bash disable=SC2154,SC2016 # variables of the other parts; single quotes expand in the machine
-# Part of tools/package-lab: a mesh with a password is upgraded from the last release without members and
-# rolled back to it, host by host.
+# Part of tools/package-lab: a mesh is upgraded from a release and rolled back to it, host by host. One mesh
+# has a password and the last release without members, the other has members and the latest release.
 
-# Builds the release's package from the git history, unless it is cached. Sets `released`.
+# build_released_package NAME: builds that one of RELEASES from the git history, unless it is cached. Sets
+# `released`.
 build_released_package() {
-    local commit=${RELEASES[previous]} tree=$work/released
+    local commit=${RELEASES[$1]} tree=$work/released-$1
     released=$CACHE/weaved-$commit.deb
     [ ! -e "$released" ] || return 0
     set_up build package
@@ -15,6 +16,17 @@ build_released_package() {
     mv "$released.$$" "$released"
 }
 
+# boot_with_release NAME: two machines that have the release's package and the current one in /var/tmp.
+boot_with_release() {
+    local released
+    build_released_package "$1"
+    say "rollback: making a fresh system"
+    make_host_disk trixie curl
+    cp "$released" "$work/disk/var/tmp/released.deb"
+    cp "$package" "$work/disk/var/tmp/current.deb"
+    boot_pair disk
+}
+
 start_password_mesh() {
     local n
     for n in 1 2; do
@@ -23,6 +35,17 @@ start_password_mesh() {
             printf '%s\n' --password-file=/etc/weave/passwords host$((3 - n)) >>/etc/weave/weaved.conf
             systemctl restart weaved"
     done
+}
+
+start_member_mesh() {
+    on host1 'dpkg -i /var/tmp/released.deb; weave invite'
+    local join
+    join=$(grep -a '^weave join ' "$work/log" | tail -n 1)
+    on host2 "dpkg -i /var/tmp/released.deb; $join" || die "host2 cannot join"
+}
+
+start_stream() {
+    local n
     for n in 1 2; do
         on "host$n" "ip netns add box$n; weave attach -h box$n.weave.local box$n
             weave ps | sort >/tmp/containers"
@@ -74,25 +97,25 @@ refuse_hand_over() {
     expect_same_mesh
 }
 
+# add_new_flags HOST: the flags of a new installation, some of which the release lacks. /tmp/flags is a copy
+# of the resulting file.
+add_new_flags() {
+    on "$1" 'dpkg-deb --fsys-tarfile /var/tmp/current.deb | tar -xO ./usr/share/weaved/weaved.conf \
+        | grep ^-- | grep -vxFf /etc/weave/weaved.conf >/tmp/flags
+        cat /tmp/flags >>/etc/weave/weaved.conf; cp /etc/weave/weaved.conf /tmp/flags'
+}
+
 test_rollback() {
-    local released
-    build_released_package
-    say "rollback: making a fresh system"
-    make_host_disk trixie curl
-    cp "$released" "$work/disk/var/tmp/released.deb"
-    cp "$package" "$work/disk/var/tmp/current.deb"
-    boot_pair disk
+    boot_with_release previous
     start_password_mesh
+    start_stream
     expect_same_mesh
 
     on host1 'echo --no-such-flag >>/etc/weave/weaved.conf'
     refuse_hand_over host1 current 'does not start'
     on host1 'sed -i /no-such-flag/d /etc/weave/weaved.conf'
     hand_over host1 current
-    # This one gets the flags of a new installation, some of which the release lacks.
-    on host2 'dpkg-deb --fsys-tarfile /var/tmp/current.deb | tar -xO ./usr/share/weaved/weaved.conf \
-        | grep ^-- | grep -vxFf /etc/weave/weaved.conf >/tmp/flags
-        cat /tmp/flags >>/etc/weave/weaved.conf; cp /etc/weave/weaved.conf /tmp/flags'
+    add_new_flags host2
     hand_over host2 current
     hand_over host1 released
     hand_over host2 released
@@ -106,4 +129,50 @@ test_rollback() {
     expect_same_mesh
     halt_all
     say "rollback: ok"
+}
+
+# expect_members ROLE: both hosts list the same two keys as at first, and host2 has the role.
+expect_members() {
+    local n
+    for n in 1 2; do
+        until_true 60 on "host$n" 'weave members >/tmp/members; cat /tmp/members
+            grep -E "^host2 .* '"$1"' " /tmp/members
+            awk "/^Network / { print \$2 } /^host[12] / { print \$1, \$2, \$3 }" /tmp/members | sort >/tmp/keys
+            [ -e /tmp/first-keys ] || cp /tmp/keys /tmp/first-keys
+            [ "$(wc -l </tmp/keys)" = 3 ]; diff /tmp/first-keys /tmp/keys' || die "host$n lists other members"
+    done
+}
+
+# Each version must read the log, and whatever else the other version has stored.
+test_members() {
+    boot_with_release latest
+    start_member_mesh
+    start_stream
+    expect_same_mesh
+    expect_members member
+
+    hand_over host1 current
+    on host1 'weave members promote host2'
+    expect_members administrator
+    add_new_flags host2
+    hand_over host2 current
+    on host1 'echo "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: kept},
+        spec: {podSelector: {}, ingress: [{}]}}" >/tmp/policy.yaml'
+    until_true 60 on host1 'weave policy apply /tmp/policy.yaml' || die "the members accept no policy"
+    on host1 'weave invite --reusable --group=workers'
+    expect_members administrator
+
+    hand_over host1 released
+    expect_members administrator
+    hand_over host2 released
+    on host1 'weave members demote host2'
+    expect_members member
+
+    hand_over host2 current
+    on host2 'diff /tmp/flags /etc/weave/weaved.conf' || die "the upgrade has not restored the flags"
+    hand_over host1 current
+    expect_members member
+    until_true 60 on host2 'weave policy show | grep kept' || die "the network's policy is lost"
+    halt_all
+    say "members: ok"
 }
