@@ -210,7 +210,7 @@ final class FirewalldZone {
     Optional<String> activate(boolean isNew, Ruleset rules, String current, int dnsPort)
             throws IOException {
         if (isNew || !cmd.words("--get-policies").contains(policy())) {
-            Optional<String> obstacle = reload();
+            Optional<String> obstacle = reload(rules);
             if (obstacle.isPresent()) {
                 return Optional.of(obstacle.get() + standIn(rules, current, dnsPort));
             }
@@ -247,9 +247,9 @@ final class FirewalldZone {
                 .anyMatch(line -> List.of(line.split(" ", -1)).contains(bridge));
     }
 
-    private Optional<String> reload() {
+    private Optional<String> reload(Ruleset rules) {
         Optional<String> obstacle =
-                new FirewalldReload(cmd, name(), policy(), () -> ReloadDamage.find(cmd)).run();
+                new FirewalldReload(cmd, name(), policy(), () -> ReloadDamage.find(cmd, rules)).run();
         LOG.log(
                 Level.INFO,
                 obstacle.map(why -> "firewalld: not reloaded, because " + why)
@@ -279,7 +279,7 @@ final class FirewalldZone {
         delete(policyFile(), "--delete-policy=" + policy(), isRunning);
         delete(zoneFile(), "--delete-zone=" + name(), isRunning);
         // Without its interface the zone has no effect, and the next reload drops it.
-        if (isRunning && isLoaded() && reload().isPresent()) {
+        if (isRunning && isLoaded() && reload(running.get()).isPresent()) {
             var _ = FirewallCmd.retryingRaces(this::unbind);
         }
         Files.delete(marker);

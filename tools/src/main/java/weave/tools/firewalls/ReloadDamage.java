@@ -26,8 +26,8 @@ final class ReloadDamage {
     private ReloadDamage() {}
 
     /** Why a reload now could erase another program's rule; empty if it cannot. */
-    static Optional<String> find(FirewallCmd cmd) {
-        if (usesIptables()) {
+    static Optional<String> find(FirewallCmd cmd, Ruleset firewalld) {
+        if (usesIptables(firewalld)) {
             // There firewalld's own rules cannot be told from those of others.
             return Optional.of("a reload with the iptables backend erases other programs' rules");
         }
@@ -41,9 +41,9 @@ final class ReloadDamage {
     }
 
     /** A reload also applies a change of the backend. */
-    private static boolean usesIptables() {
-        try (ActiveFirewalls active = new ActiveFirewalls()) {
-            return !(active.firewalld().orElse(null) instanceof FirewalldRuleset)
+    private static boolean usesIptables(Ruleset firewalld) {
+        try {
+            return !(firewalld instanceof FirewalldRuleset)
                     || (Files.exists(CONFIGURATION)
                             && IPTABLES_BACKEND
                                     .matcher(
