@@ -17,14 +17,14 @@ public final class Reasons {
     public static final String HOST_UNREACHABLE = "HostUnreachable";
 
     /**
-     * Warn: a revoked host still owns addresses, or was a direct peer. Run {@code weave rmpeer} or
-     * {@code weave forget}.
+     * Warn: a revoked host still owns addresses, or is still a connection target. Run {@code weave
+     * rmpeer} to reclaim the addresses, and {@code weave forget} to remove the target.
      */
     public static final String HOST_REVOKED = "HostRevoked";
 
     /**
-     * Warn: a peer's name does not resolve, or its password differs. Correct it, or run {@code
-     * weave forget}.
+     * Warn: a peer's host name does not resolve, or the peer's password differs from this host's.
+     * Correct the name or the password, or run {@code weave forget}.
      */
     public static final String PEER_NOT_CONNECTED = "PeerNotConnected";
 
@@ -43,12 +43,16 @@ public final class Reasons {
     public static final String FAST_DATAPATH_BLOCKED = "FastDatapathBlocked";
 
     /**
-     * Warn: fastdp packets to an older peer do not fit, so traffic uses sleeve. Lower {@code --mtu}
-     * on every host or, if that would disable IPv6, raise the path MTU.
+     * Warn: fastdp packets to an older peer exceed the path MTU, so traffic uses sleeve. Lower
+     * {@code --mtu} on every host. If that would disable IPv6, raise the path MTU instead.
      */
     public static final String PATH_MTU_TOO_SMALL = "PathMtuTooSmall";
 
-    /** Warn: replaces the three above during {@code UplinkLoss}. Fix the uplink first. */
+    /**
+     * Warn: a connection loses datagrams while this host has {@code UplinkLoss}. Fix the uplink
+     * first. This code then replaces {@code UdpBlocked}, {@code FastDatapathBlocked} and {@code
+     * PathMtuTooSmall}.
+     */
     public static final String CONNECTION_LOSSY = "ConnectionLossy";
 
     /**
@@ -58,8 +62,8 @@ public final class Reasons {
     public static final String MTU_MISMATCH = "MtuMismatch";
 
     /**
-     * Warn: the network drops container addresses, so traffic uses VXLAN. See
-     * docs/operating/datapaths.md.
+     * Warn: the underlay drops packets that have container addresses, so traffic uses VXLAN instead
+     * of direct routing. See docs/operating/datapaths.md.
      */
     public static final String DIRECT_ROUTING_BLOCKED = "DirectRoutingBlocked";
 
@@ -67,14 +71,14 @@ public final class Reasons {
     public static final String DIRECT_ROUTING_UNAVAILABLE = "DirectRoutingUnavailable";
 
     /**
-     * Warn: the datapath, a path or an uplink prevents {@code --big-tcp=on}. See
-     * docs/operating/datapaths.md.
+     * Warn: {@code --big-tcp=on} is set, but the datapath, the path to a peer or an uplink prevents
+     * BIG TCP. See docs/operating/datapaths.md.
      */
     public static final String BIG_TCP_UNAVAILABLE = "BigTcpUnavailable";
 
     /**
-     * Warn: a peer source fails or is empty; its last good list stays in use. See
-     * docs/operating/connecting.md.
+     * Warn: a source of peers, such as {@code --peers-dns}, fails or lists no peer. The daemon
+     * keeps using that source's last good list. See docs/operating/connecting.md.
      */
     public static final String PEER_SOURCE_FAILING = "PeerSourceFailing";
 
@@ -96,35 +100,37 @@ public final class Reasons {
     public static final String REQUIRED_SERVICE_DOWN = "RequiredServiceDown";
 
     /**
-     * Fail: the disk is full or read-only, so allocations are refused. See docs/operating/state.md.
+     * Fail: the disk with the daemon's state is full or read-only, so the daemon refuses to
+     * allocate addresses. See docs/operating/state.md.
      */
     public static final String STATE_NOT_WRITABLE = "StateNotWritable";
 
     /**
-     * Warn or fail: two hosts share a peer name; the later one fails, and lists no findings about
-     * peers. See docs/operating/weaved.md.
+     * Warn or fail: two hosts have the same peer name. On the host that joined later this is a
+     * failure, and that host lists no findings about peers. See docs/operating/weaved.md.
      */
     public static final String DUPLICATE_PEER_NAME = "DuplicatePeerName";
 
-    /** Fail: a forced AF_XDP mode loses traffic. See docs/operating/bare-metal.md. */
+    /** Fail: the mode set by {@code --xdp-mode} loses traffic. See docs/operating/bare-metal.md. */
     public static final String UPLINK_LOSS = "UplinkLoss";
 
     /**
-     * Warn or fail: the connection table is filling up; a failure once connections are dropped. See
-     * docs/operating/policy.md.
+     * Warn or fail: the table in which weaved tracks containers' connections is filling up. This is
+     * a failure once connections are dropped. See docs/operating/policy.md.
      */
     public static final String CONNECTION_TABLE_FULL = "ConnectionTableFull";
 
-    /** Warn: the daemon cannot install its rules. Repair iptables or nft. */
+    /** Warn: the daemon cannot install its firewall rules. Repair iptables or nft. */
     public static final String FIREWALL_RULES_MISSING = "FirewallRulesMissing";
 
     /**
-     * Warn or fail: firewalld or ufw blocks containers' traffic or DNS, or any table of nftables or
-     * ip6tables their IPv6; a warning if that may be intended. See docs/operating/connecting.md.
+     * Warn or fail: firewalld or ufw blocks containers' traffic or DNS queries, or a table of
+     * nftables or ip6tables blocks containers' IPv6. This is only a warning if the block may be
+     * intended. See docs/operating/connecting.md.
      */
     public static final String FIREWALL_BLOCKS_CONTAINERS = "FirewallBlocksContainers";
 
-    /** Warn: firewalld or ufw blocks a mesh port on every uplink. Open it. */
+    /** Warn: firewalld or ufw blocks a mesh port on every uplink. Open that port. */
     public static final String FIREWALL_BLOCKS_MESH = "FirewallBlocksMesh";
 
     /** Warn: {@code --configure-firewall} cannot change firewalld or ufw; the message says why. */
@@ -132,7 +138,8 @@ public final class Reasons {
 
     /**
      * Warn or fail: a routing rule or route, such as a VPN's, diverts the host's replies to
-     * containers; a warning if it covers only unused addresses. Run the printed commands.
+     * containers. This is only a warning if no container uses the affected addresses. Run the
+     * printed commands.
      */
     public static final String ROUTING_BLOCKS_CONTAINERS = "RoutingBlocksContainers";
 
@@ -172,8 +179,8 @@ public final class Reasons {
     public static final String NO_PASSWORD = "NoPassword";
 
     /**
-     * Warn: {@code --password} or {@code WEAVE_PASSWORD} is empty, as after a failed substitution.
-     * Set or remove it.
+     * Warn: {@code --password} or {@code WEAVE_PASSWORD} is given but empty, as when a script's
+     * variable was not set. Set a password, or remove the empty setting.
      */
     public static final String PASSWORD_EMPTY = "PasswordEmpty";
 
@@ -196,8 +203,9 @@ public final class Reasons {
     public static final String CONTAINER_PEERS_ALLOWED = "ContainerPeersAllowed";
 
     /**
-     * Warn: containers can send from addresses without an owner, which an {@code ipBlock} may
-     * allow. Exempt routers, then add {@code --strict-sources}.
+     * Warn: containers can forge source addresses that have no known owner, and a policy's {@code
+     * ipBlock} may allow those. Exempt containers that are routers, then add {@code
+     * --strict-sources}.
      */
     public static final String FOREIGN_SOURCES_ALLOWED = "ForeignSourcesAllowed";
 
@@ -205,59 +213,65 @@ public final class Reasons {
     // See docs/operating/members.md and docs/security.md.
 
     /**
-     * Fail: this host is revoked or has expired, its certificate is void, its peer name taken, or
-     * {@code weave join} unfinished.
+     * Fail: this host is not a valid member. It was revoked or has expired, its certificate is
+     * void, another key holds its peer name, or {@code weave join} did not finish.
      */
     public static final String MEMBERSHIP_ENDED = "MembershipEnded";
 
-    /** Warn or fail: a member refuses this host; a failure if no other admits it. */
+    /** Warn or fail: a member refuses this host. This is a failure if no other member admits it. */
     public static final String MEMBERSHIP_REFUSED = "MembershipRefused";
 
     /** Warn: a neighbour is a member of another network. Join all hosts to one. */
     public static final String PEER_OF_ANOTHER_NETWORK = "PeerOfAnotherNetwork";
 
-    /** Fail: the key file is missing, damaged or replaced. Restore it before the next restart. */
+    /** Fail: this host's key file is missing, damaged or replaced. Restore it before a restart. */
     public static final String IDENTITY_FILE_UNUSABLE = "IdentityFileUnusable";
 
     /** Warn: other users have access to the key file. Run {@code chmod 600}. */
     public static final String IDENTITY_FILE_EXPOSED = "IdentityFileExposed";
 
-    /** Fail: a restart would lose membership changes. Make the disk writable. */
+    /** Fail: membership changes are not saved, so a restart loses them. Make the disk writable. */
     public static final String MEMBERSHIP_LOG_UNWRITABLE = "MembershipLogUnwritable";
 
-    /** Warn: at 7 MiB no more hosts can join. Run {@code weave invite --new-network}. */
+    /**
+     * Warn: the membership log is approaching 7 MiB, at which size no more hosts can join. Run
+     * {@code weave invite --new-network}.
+     */
     public static final String MEMBERSHIP_LOG_FULL = "MembershipLogFull";
 
-    /** Warn: a member admits hosts without a certificate. Remove its password or transition. */
+    /**
+     * Warn: a member admits hosts without a certificate, because it has a password or {@code
+     * --encryption-transition}. Remove that setting on the member.
+     */
     public static final String NETWORK_OPEN = "NetworkOpen";
 
     /** Warn: a member runs a version that ignores a feature in use. Upgrade it. */
     public static final String MEMBER_OUTDATED = "MemberOutdated";
 
     /**
-     * Fail: this host enforces the network's policy, and has no valid version. Run {@code weave
-     * policy apply} on an administrator.
+     * Fail: this host is set to enforce the members' shared policy, but has no valid version of
+     * that policy. Run {@code weave policy apply} on an administrator.
      */
     public static final String NETWORK_POLICY_MISSING = "NetworkPolicyMissing";
 
     /**
-     * Warn: the enforced version of the network's policy is void, or a newer one is unusable here.
-     * Run {@code weave policy apply} on an administrator.
+     * Warn: this host enforces a version of the members' shared policy that has become invalid, or
+     * cannot use a newer version. Run {@code weave policy apply} on an administrator.
      */
     public static final String NETWORK_POLICY_STALE = "NetworkPolicyStale";
 
     /**
-     * Fail: the file is missing, empty, unreadable or world-writable; the previous passwords stay
-     * in use. Repair it before the next restart.
+     * Fail: the password file is missing, empty, unreadable or world-writable. The previous
+     * passwords stay in use. Repair the file before the next restart.
      */
     public static final String PASSWORD_FILE_UNUSABLE = "PasswordFileUnusable";
 
-    /** Warn: every local user can read the file. Run {@code chmod o=}. */
+    /** Warn: every local user can read the password file. Run {@code chmod o=} on it. */
     public static final String PASSWORD_FILE_EXPOSED = "PasswordFileExposed";
 
     /**
-     * Warn: {@code --encryption-transition} admits unencrypted peers. Remove it once all are
-     * encrypted.
+     * Warn: {@code --encryption-transition} admits unencrypted peers. Remove the flag once all
+     * peers use encryption.
      */
     public static final String ENCRYPTION_TRANSITION = "EncryptionTransition";
 
@@ -267,7 +281,7 @@ public final class Reasons {
      */
     public static final String ESP_UNAVAILABLE = "EspUnavailable";
 
-    /** Fail: encrypted connections use sleeve. Repair iptables or nft. */
+    /** Fail: ESP's firewall rules are missing, so traffic uses sleeve. Repair iptables or nft. */
     public static final String ESP_RULES_MISSING = "EspRulesMissing";
 
     /**
@@ -289,80 +303,97 @@ public final class Reasons {
     // Each reason lists up to ten policies. Findings about traffic last ten minutes. See
     // docs/operating/policy.md.
 
-    /** Fail: the file is missing, blank or unreadable; the previous policies remain enforced. */
+    /** Fail: the policy file is missing, blank or cannot be loaded. The previous policies stay. */
     public static final String POLICY_FILE_REJECTED = "PolicyFileRejected";
 
-    /** Fail: a policy is ambiguous, and fails closed. */
+    /**
+     * Fail: a policy is ambiguous. It therefore allows nothing, and isolates every container that
+     * it may have been meant for.
+     */
     public static final String POLICY_INVALID = "PolicyInvalid";
 
-    /** Warn: Kubernetes would reject a policy; it is enforced as written. */
+    /** Warn: Kubernetes would reject a policy, but weaved enforces it as written. */
     public static final String POLICY_NONCONFORMING = "PolicyNonconforming";
 
-    /** Warn: a valid part of a policy is ignored. */
+    /** Warn: a part of a policy is valid, but has no effect. */
     public static final String POLICY_INEFFECTIVE = "PolicyIneffective";
 
     /** Fail: the cluster's {@code ClusterNetworkPolicy} objects cannot be read. */
     public static final String CLUSTER_POLICIES_UNREADABLE = "ClusterPoliciesUnreadable";
 
     /**
-     * Warn: a container or a guest of the bridge sent from an address that is not its own. Exempt
-     * it if it is a router: see docs/security.md.
+     * Warn: a container, or another device on the bridge such as a virtual machine, sent from an
+     * address that is not its own. If the sender is a router, exempt it: see docs/security.md.
      */
     public static final String SOURCE_SPOOFED = "SourceSpoofed";
 
     /**
-     * Warn: other software removed or preceded weaved's BPF programs, which are back in place.
-     * Exclude the named interfaces from that software.
+     * Warn: other software removed weaved's BPF programs or attached its own ahead of them, and the
+     * daemon has restored them. Exclude the named interfaces from that software.
      */
     public static final String PROGRAM_RESTORED = "ProgramRestored";
 
     /**
-     * Fail: another BPF program or tc filter stays ahead of weaved's, or a qdisc leaves no room. It
-     * is a warning where policy is not affected. Remove it, or attach it behind weaved's.
+     * Fail: another BPF program or tc filter stays ahead of weaved's program, or a qdisc prevents
+     * attaching weaved's program. This is only a warning if network policy is not affected. Remove
+     * the obstacle, or attach it behind weaved's program.
      */
     public static final String PROGRAM_DISPLACED = "ProgramDisplaced";
 
-    /** Warn: a pod that Weave Net attached is unidentified and blocked. Recreate it. */
+    /** Warn: weaved cannot identify a pod that Weave Net attached, and blocks it. Recreate it. */
     public static final String POD_UNIDENTIFIED = "PodUnidentified";
 
-    /** Warn: a cluster policy's selector allows a container outside the cluster. */
+    /** Warn: a Kubernetes policy's selector allows a container that is not a pod of the cluster. */
     public static final String SELECTOR_MATCHES_OUTSIDER = "SelectorMatchesOutsider";
 
-    /** Warn: a service's forbidden backend outside the pod network is reachable. */
+    /**
+     * Warn: a policy allows only some backends of a service, but the client can also reach a
+     * forbidden backend that is outside the pod network.
+     */
     public static final String SERVICE_BACKEND_UNCHECKED = "ServiceBackendUnchecked";
 
-    /** Warn: a policy allows a service's backends, but this node serves the ClusterIP itself. */
+    /**
+     * Warn: a policy allows a service's backends, but not its ClusterIP. This node serves that
+     * address itself, so the client is blocked. Allow the ClusterIP too.
+     */
     public static final String SERVICE_ADDRESS_ON_NODE = "ServiceAddressOnNode";
 
     /**
-     * Warn: egress rules select a container whose default route or resolver is outside the overlay.
+     * Warn: egress rules select a container whose default route or DNS server is outside the
+     * overlay. The rules do not apply to that traffic.
      */
     public static final String EGRESS_BYPASSES_POLICY = "EgressBypassesPolicy";
 
-    /** Fail: domain rules allow nothing on this kernel. */
+    /** Fail: this kernel cannot enforce {@code domainNames} rules, so they allow nothing. */
     public static final String DOMAIN_NAMES_UNSUPPORTED = "DomainNamesUnsupported";
 
-    /** Warn: a container with domain rules queried an untrusted DNS server. */
+    /** Warn: a container with {@code domainNames} rules queried an untrusted DNS server. */
     public static final String RESOLVER_UNTRUSTED = "ResolverUntrusted";
 
-    /** Fail: a service claims port 53 of a resolver, which is therefore not trusted. */
+    /**
+     * Fail: a Kubernetes service claims port 53 of a trusted DNS server's address. Answers from
+     * that address therefore allow nothing in {@code domainNames} rules.
+     */
     public static final String RESOLVER_ADDRESS_CLAIMED = "ResolverAddressClaimed";
 
-    /** Warn: not all addresses of a DNS answer could be allowed. */
+    /** Warn: a {@code domainNames} rule could not allow all addresses of a DNS answer. */
     public static final String DNS_ANSWER_INCOMPLETE = "DnsAnswerIncomplete";
 
-    /** Warn: a container's table of resolved addresses overflowed. */
+    /** Warn: a container's table of resolved addresses overflowed, so the oldest are blocked. */
     public static final String DOMAIN_ADDRESSES_EVICTED = "DomainAddressesEvicted";
 
-    /** Warn: policies are only audited. It also names the hosts that would enforce them. */
+    /**
+     * Warn: some policies are only audited, not enforced. The message also names the hosts that
+     * lack audit mode and would enforce these policies.
+     */
     public static final String POLICIES_AUDITED = "PoliciesAudited";
 
     // Addresses
     // See docs/operating/addresses.md.
 
     /**
-     * Fail: a saved bridge address is in use elsewhere. Release it there, or run {@code weave
-     * hide}.
+     * Fail: the daemon cannot restore an address of {@code weave expose}, because the address is in
+     * use elsewhere. Release it there, or run {@code weave hide} on this host.
      */
     public static final String EXPOSE_WITHHELD = "ExposeWithheld";
 
@@ -370,8 +401,8 @@ public final class Reasons {
     public static final String IPV6_PREFIX_MISMATCH = "Ipv6PrefixMismatch";
 
     /**
-     * Warn or fail: the MTU is below 1280, the kernel lacks IPv6, or the range does not fit the
-     * prefix; a failure with {@code --ipv6-only}.
+     * Warn or fail: containers get no IPv6, because the MTU is below 1280, the kernel lacks IPv6,
+     * or the range does not fit {@code --ipv6-prefix}. This is a failure with {@code --ipv6-only}.
      */
     public static final String IPV6_UNAVAILABLE = "Ipv6Unavailable";
 
@@ -379,15 +410,15 @@ public final class Reasons {
     // These do not affect readiness. See docs/operating/cni.md.
 
     /**
-     * Warn or fail: the plugin folder is read-only, full or {@code noexec}; a warning if an older
-     * plugin exists, or only {@code loopback} is missing. After a remount, restart the daemon's
-     * pod.
+     * Warn or fail: the plugin folder is read-only, full or {@code noexec}. This is only a warning
+     * if an older plugin exists, or if only {@code loopback} is missing. After you remount the
+     * folder, restart the daemon's pod.
      */
     public static final String CNI_PLUGIN_NOT_INSTALLED = "CniPluginNotInstalled";
 
     /**
-     * Warn or fail: the configuration's folder is read-only or full; a warning if an older file
-     * exists.
+     * Warn or fail: the folder of the CNI configuration is read-only or full. This is only a
+     * warning if an older configuration file exists.
      */
     public static final String CNI_CONFIGURATION_NOT_WRITTEN = "CniConfigurationNotWritten";
 
@@ -401,14 +432,14 @@ public final class Reasons {
     public static final String CNI_CONFIGURATION_INVALID = "CniConfigurationInvalid";
 
     /**
-     * Warn: another configuration, other than Multus, sorts first. Move it away, and recreate the
-     * containers.
+     * Warn: runtimes use another CNI configuration file, because its name sorts first. Move that
+     * file away, and recreate the containers. Multus's file is not reported.
      */
     public static final String CNI_CONFIGURATION_SHADOWED = "CniConfigurationShadowed";
 
     /**
-     * Warn: a chained or IPAM plugin is not in {@code --cni-bin-dir}. Install it. If {@code
-     * loopback} is unusable, delete it, and the daemon installs its own.
+     * Warn: a chained or IPAM plugin is not in {@code --cni-bin-dir}. Install it. If the plugin
+     * {@code loopback} is unusable, delete it, and the daemon installs its own.
      */
     public static final String CNI_PLUGIN_MISSING = "CniPluginMissing";
 
@@ -426,21 +457,24 @@ public final class Reasons {
     public static final String POLICIES_NOT_ENFORCED = "PoliciesNotEnforced";
 
     /**
-     * Warn: kubeadm's pod CIDR differs, which disturbs service traffic. Set {@code IPALLOC_RANGE}
-     * or {@code IPV6_PREFIX} before creating pods.
+     * Warn: kubeadm's pod CIDR differs from weaved's address range, which disturbs service traffic.
+     * Set {@code IPALLOC_RANGE} or {@code IPV6_PREFIX} before creating pods.
      */
     public static final String POD_RANGE_DIFFERS = "PodRangeDiffers";
 
     /**
-     * Warn: the pod range overlaps the service range or, without kubeadm, one of 51 sampled
-     * services. Set {@code IPALLOC_RANGE} before creating pods.
+     * Warn: the pod range overlaps the service range. Without kubeadm, the daemon compares the
+     * addresses of up to 51 services instead. Set {@code IPALLOC_RANGE} before creating pods.
      */
     public static final String SERVICE_RANGE_OVERLAPS = "ServiceRangeOverlaps";
 
-    /** Warn: any pod can take any address. Add {@code --address-annotations=range}. */
+    /** Warn: a pod's annotation can take any address. Add {@code --address-annotations=range}. */
     public static final String ADDRESS_ANNOTATIONS_UNLIMITED = "AddressAnnotationsUnlimited";
 
-    /** Warn: all safeguards apply until the ConfigMap {@code weave-net} can be read. */
+    /**
+     * Warn: the daemon cannot read the ConfigMap {@code weave-net}, which records the cluster's
+     * security flags. Until it can, it applies all security flags of a new installation.
+     */
     public static final String SAFEGUARDS_PROVISIONAL = "SafeguardsProvisional";
 
     // Only on the live page
