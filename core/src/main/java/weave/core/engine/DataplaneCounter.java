@@ -9,7 +9,9 @@ public enum DataplaneCounter {
     BYTES_CAPTURED("bytes read from the local bridge"),
     FRAMES_SENT("frames sent to neighbours, after segmentation"),
     DATAGRAMS_SENT("datagrams that the kernel accepted"),
-    DATAGRAMS_SENT_ON_LANES("datagrams with container frames on further lanes"),
+    DATAGRAMS_SENT_ON_LANES(
+            "datagrams with container frames that were sent from an additional UDP"
+                    + " source port (lane)"),
     BYTES_SENT("bytes of sent datagrams"),
     FRAMES_SENT_FAST("frames sent as VXLAN from user space, for lack of a kernel forwarding entry"),
     FRAMES_RELAYED("frames relayed for other peers"),
@@ -26,7 +28,7 @@ public enum DataplaneCounter {
     CAPTURED_LINK_LOCAL("dropped: IEEE 802.1D link-local frames, which are not forwarded"),
     CAPTURED_FOREIGN_MAC("dropped: the source MAC is currently active on another peer"),
     CAPTURED_MALFORMED("dropped: invalid Ethernet frame or offload fields"),
-    HAND_OVER_OVERFLOW("dropped: frames for another queue whose ring was full"),
+    HAND_OVER_OVERFLOW("dropped: frames for another queue whose ring buffer was full"),
     SEND_NO_ROUTE("dropped: no established route to the destination"),
     SEND_NO_CONNECTION("dropped: no sleeve connection to the next hop"),
     SEND_NO_ADDRESS("dropped: the neighbour's UDP address is not known yet"),
@@ -39,17 +41,20 @@ public enum DataplaneCounter {
     DATAGRAMS_RECEIVED("datagrams received"),
     BYTES_RECEIVED("bytes of received datagrams"),
     DATAGRAMS_HANDED_OVER(
-            "datagrams that the NIC delivered to a queue other than their neighbour's"),
+            "received datagrams passed to another queue, because that queue handles"
+                    + " their sender or lane"),
     FRAMES_RECEIVED("frames decoded from datagrams, excluding heartbeats and probes"),
     UPCALLS_RECEIVED(
-            "VXLAN frames passed up for lack of a kernel forwarding entry, including heartbeats"),
+            "VXLAN frames that the kernel passed to the daemon because it had no"
+                    + " forwarding entry, including heartbeats"),
     UPCALL_MALFORMED("dropped: upcalls that were not valid VXLAN frames"),
     VXLAN_RECEIVED(
             "VXLAN frames received in user space without a kernel datapath, including heartbeats"),
     VXLAN_MALFORMED("dropped: datagrams on the VXLAN port that were not valid VXLAN frames"),
     FRAMES_INJECTED("frames written to the local bridge"),
     BYTES_INJECTED("bytes written to the local bridge, including refused frames"),
-    DATAGRAM_HAND_OVER_OVERFLOW("dropped: datagrams for another queue whose ring was full"),
+    DATAGRAM_HAND_OVER_OVERFLOW(
+            "dropped: datagrams for another queue whose ring buffer was full"),
     RECEIVE_NO_CONNECTION("dropped: datagrams from a sender that is not a connected peer"),
     RECEIVE_TOO_SHORT("dropped: datagrams shorter than their header"),
     RECEIVE_FORGED(
@@ -64,8 +69,10 @@ public enum DataplaneCounter {
     INJECT_TOO_BIG("dropped: frames longer than the MTU of the local bridge"),
     INJECT_ANSWERED_TOO_BIG("frames for local containers rejected with ICMP fragmentation needed"),
     INJECT_REFUSED("dropped: frames the local port refused"),
-    RELAY_OVERFLOW("dropped: frames to relay while the ring was full"),
-    EVENT_OVERFLOW("dropped: heartbeats and probes while the conductor's ring was full");
+    RELAY_OVERFLOW("dropped: frames to relay while the ring buffer was full"),
+    EVENT_OVERFLOW(
+            "dropped: heartbeats and probes while the ring buffer to the daemon's"
+                    + " control thread was full");
 
     private static final String DROPPED = "dropped: ";
 

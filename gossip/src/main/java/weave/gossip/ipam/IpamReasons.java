@@ -8,7 +8,8 @@ final class IpamReasons {
     // Addresses
 
     /**
-     * Fail: an address is in use twice. Detach one holder, or run {@code weave hide} for a bridge.
+     * Fail: several containers or hosts use the same address. Remove it from all but one: run
+     * {@code weave detach} for a container, or {@code weave hide} on a host whose bridge has it.
      */
     static final String DUPLICATE_ADDRESS = "DuplicateAddress";
 
@@ -17,18 +18,22 @@ final class IpamReasons {
      */
     static final String RING_CONFLICT = "RingConflict";
 
-    /** Warn: another peer does not release an address in use here. Detach one holder. */
+    /**
+     * Warn: a container here uses an address that another peer owns and does not release. Find the
+     * other container with {@code weave ps} on that peer, and detach one of the two.
+     */
     static final String CLAIM_DENIED = "ClaimDenied";
 
     /**
-     * Warn or fail: this host waits for a peer, after a start without a saved ring or a conflict; a
-     * failure while it has no ring. Start or remove that peer.
+     * Warn or fail: this host holds back addresses until an unreachable peer responds, because this
+     * host started without a saved ring or had a conflict with that peer. This is a failure while
+     * this host has no ring. Start or remove that peer.
      */
     static final String ALLOCATION_HELD = "AllocationHeld";
 
     /**
-     * Warn: the old range is still in use. Revert {@code --ipalloc-range}, or remove all
-     * containers.
+     * Warn: {@code --ipalloc-range} has changed, but containers still use the old range. Revert the
+     * flag, or remove the containers from all hosts and restart the daemon.
      */
     static final String RANGE_CHANGE_REFUSED = "RangeChangeRefused";
 

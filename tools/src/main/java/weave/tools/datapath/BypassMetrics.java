@@ -25,8 +25,8 @@ public final class BypassMetrics implements MetricGroup {
     private static final Series TRANSLATED =
             Series.counter(
                     "weave_service_translated_bytes_total",
-                    "Bytes that local containers received on connections whose service address"
-                            + " their port translates.");
+                    "Bytes that local containers received on service connections that"
+                            + " weaved, rather than kube-proxy, translates.");
 
     private final Supplier<BypassMode> mode;
     private final Supplier<PathTraffic> traffic;

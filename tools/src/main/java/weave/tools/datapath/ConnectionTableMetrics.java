@@ -17,19 +17,20 @@ public final class ConnectionTableMetrics implements MetricGroup {
     private static final Series ENTRIES =
             Series.gauge(
                     "weave_connection_table_entries",
-                    "Entries in use at the last count, by state: established, which are never"
-                            + " evicted, or other.",
+                    "Entries in use at the last count, by state: established or other."
+                            + " Established entries are never evicted.",
                     "state");
     private static final Series EVICTIONS =
             Series.counter(
                     "weave_connection_table_evictions_total",
-                    "Entries evicted before their timeout, by state: finished, or pending, which"
-                            + " were not established.",
+                    "Entries evicted before their timeout, by state: finished (closed)"
+                            + " or pending (not yet established).",
                     "state");
     private static final Series OVERFLOW =
             Series.counter(
                     "weave_connection_table_overflow_packets_total",
-                    "Packets whose connection got no entry, by result: netfilter or dropped.",
+                    "Packets whose connection got no entry in the table, by result:"
+                            + " netfilter (left to netfilter) or dropped.",
                     "result");
 
     private static final Series COLLISIONS =

@@ -56,8 +56,9 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             names = "--uplink",
             paramLabel = "<interface>",
             description =
-                    "NIC for AF_XDP. With --datapath=vxlan it carries only sleeve; auto uses it"
-                            + " only with zero copy. [for xdp, the default route's NIC]")
+                    "NIC for AF_XDP. With --datapath=vxlan, AF_XDP carries only sleeve"
+                            + " traffic. With --datapath=auto, AF_XDP is used only if the NIC"
+                            + " supports zero copy. [with --datapath=xdp, the default route's NIC]")
     String uplink;
 
     @Option(
@@ -94,7 +95,9 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Same as --datapath=sleeve; with xdp, use only sleeve encapsulation.")
+            description =
+                    "Same as --datapath=sleeve. Together with --datapath=xdp, keep"
+                            + " AF_XDP but send only sleeve, and no VXLAN.")
     Boolean noFastdp;
 
     @Option(
@@ -127,9 +130,10 @@ public final class DatapathOptions implements FlagGroup<DatapathSettings> {
             names = "--encrypted-datapath",
             paramLabel = "auto[:<rate>]|esp|sleeve",
             description =
-                    "esp encrypts in the kernel, sleeve in weaved. auto moves the heaviest flows"
-                        + " from ESP to sleeve, from 2G to 4G bit/s by the MTU, or from a rate like"
-                        + " 500M. [esp]")
+                    "Where traffic is encrypted: esp in the kernel, sleeve in weaved."
+                            + " auto uses ESP, and moves the heaviest flows to sleeve once the ESP"
+                            + " traffic to a neighbour reaches <rate> bits per second, such as"
+                            + " 500M. Plain auto uses 2G to 4G, depending on the MTU. [esp]")
     String encryptedDatapath;
 
     @Option(

@@ -13,7 +13,9 @@ public final class FastDatapathMetrics implements MetricGroup {
     private static final Series TROUBLES =
             Series.gauge(
                     "weave_fastdp_refusals",
-                    "Refused operations and losses that the kernel datapath reports.");
+                    "Problems that the kernel datapath currently reports. Each"
+                            + " operation that the kernel refuses, and each kind of packet loss,"
+                            + " counts as one.");
 
     private final Supplier<KernelDatapathStatus> kernel;
 

@@ -96,8 +96,9 @@ public final class TuningOptions implements FlagGroup<Tuning> {
             names = "--dscp",
             paramLabel = "auto|inherit|off|<number>",
             description =
-                    "Outer DSCP: 0 to 63, or the container's with inherit and, unless encrypted,"
-                            + " auto. [auto]")
+                    "DSCP of the outer header: a number from 0 to 63, or off for 0;"
+                            + " inherit copies the DSCP of the container's packet; auto copies it"
+                            + " only on unencrypted connections. [auto]")
     String dscp;
 
     @Override

@@ -66,8 +66,8 @@ public final class DiscoveryOptions implements FlagGroup<Optional<DiscoverySetti
             names = RECLAIM,
             paramLabel = "<time>",
             description =
-                    "Reclaim the address ranges of a host that is unlisted and unreachable for"
-                            + " this long. [never]")
+                    "Reclaim the address ranges of a host that has been unreachable,"
+                            + " and listed by no peer source, for this long. [never]")
     String reclaimAfter;
 
     public DiscoveryOptions(IpamOptions ipam) {

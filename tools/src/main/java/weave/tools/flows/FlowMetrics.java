@@ -19,8 +19,9 @@ public final class FlowMetrics implements MetricGroup {
     private static final Series CONNECTIONS =
             series(
                     "connections",
-                    "Connections between workloads, with --flow-metrics. The client's host counts"
-                            + " direction egress, the server's ingress.");
+                    "Connections between workloads, with --flow-metrics. The client's"
+                            + " host counts a connection with direction egress, and the server's"
+                            + " host with direction ingress.");
     private static final Series FAILED =
             series("failed_connections", "Connections refused, denied or not answered.");
     private static final Series PACKETS =

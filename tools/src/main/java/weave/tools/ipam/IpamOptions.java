@@ -42,14 +42,16 @@ public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
             names = "--ipalloc-init",
             paramLabel = "<mode>",
             description =
-                    "Initial division of the range: consensus[=<count>], seed=<name>,... or"
-                            + " observer. [consensus]")
+                    "How the first hosts divide the range: by consensus[=<count>], or"
+                            + " among seed=<name>,...; an observer takes no part. [consensus]")
     String init;
 
     @Option(
             names = IPV6_PREFIX,
             paramLabel = "<cidr>",
-            description = "Give each address an IPv6 twin in this prefix, the same on every host.")
+            description =
+                    "Also give each container an IPv6 address in this prefix, derived"
+                            + " from its IPv4 address. The prefix must be the same on every host.")
     String ipv6Prefix;
 
     @Option(
@@ -57,7 +59,9 @@ public final class IpamOptions implements FlagGroup<Optional<IpamSettings>> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Give containers only the IPv6 twin.")
+            description =
+                    "Give containers only the IPv6 address, and not the IPv4 address"
+                            + " from which it is derived.")
     boolean ipv6Only;
 
     @Option(

@@ -18,7 +18,8 @@ public final class MeshMetrics implements MetricGroup {
     private static final Series CONNECTIONS =
             Series.gauge(
                     "weave_connections",
-                    "Peer-to-peer connections and targets.",
+                    "Connections to peers, and targets that are not connected, by"
+                            + " state, type (the overlay) and encryption.",
                     "state",
                     "type",
                     "encryption");

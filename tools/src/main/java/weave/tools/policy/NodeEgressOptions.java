@@ -18,8 +18,9 @@ public final class NodeEgressOptions implements FlagGroup<Optional<Boolean>> {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Let containers reach their own host despite egress NetworkPolicies."
-                            + " [$ALLOW_EGRESS_TO_NODE, else true only after replacing Weave Net]")
+                    "Let containers reach their own host despite egress"
+                            + " NetworkPolicies. [$ALLOW_EGRESS_TO_NODE if set; otherwise true"
+                            + " where weaved has replaced Weave Net, and false elsewhere]")
     Boolean isAllowed;
 
     /** Empty if neither the flag nor the variable is set. */

@@ -52,7 +52,8 @@ public final class PolicyMetrics implements MetricGroup {
     private static final Series EVICTED_STANDBY =
             Series.counter(
                     "weave_policy_dns_evicted_standby_total",
-                    "Unexpired addresses evicted from those kept for audited or edited policies.");
+                    "Unexpired addresses evicted from the DNS answers that are kept in"
+                            + " case an audited or edited policy needs them.");
 
     private final Supplier<Snapshot> numbers;
 

@@ -26,8 +26,9 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Enforce the policy from weave policy apply, and attach nothing without it."
-                            + " Excludes --policy.")
+                    "Enforce the members' shared policy, set by weave policy apply;"
+                            + " attach no container until this host has that policy. Excludes"
+                            + " --policy.")
     boolean ofNetwork;
 
     @Option(
@@ -60,7 +61,9 @@ public final class PolicyOptions implements FlagGroup<PolicySettings> {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Match only the cluster's pods in its policies' from and to selectors.")
+            description =
+                    "Make the from and to selectors of the cluster's policies match"
+                            + " only the cluster's pods, not other containers in the mesh.")
     boolean selectsPodsOnly;
 
     @Option(

@@ -149,8 +149,8 @@ final class WeavedOptions {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Dial only the given peers, but accept inbound connections. Implies"
-                            + " --no-nat-traversal.")
+                    "Connect only to the given peers, not to others learned by gossip;"
+                            + " still accept inbound connections. Implies --no-nat-traversal.")
     boolean noDiscovery;
 
     @Option(
@@ -275,7 +275,9 @@ final class WeavedOptions {
             arity = "0..1",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Connect to the previous run's peers; no others may be given.")
+            description =
+                    "Connect to the previous run's peers, including changes by weave"
+                            + " connect and weave forget. No peers may be given with this flag.")
     boolean resume;
 
     @Option(
@@ -284,15 +286,16 @@ final class WeavedOptions {
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Take over from a running daemon with this flag, and hand over to the next.")
+                    "Take over from a running daemon that also has this flag, and let a"
+                            + " later daemon take over from this one.")
     boolean handover;
 
     @Option(
             names = "--health-file",
             paramLabel = "<file>",
             description =
-                    "While healthy, write running or standby, the system's uptime and the PID to"
-                            + " this file every 5 s.")
+                    "Every 5 s while the daemon is healthy, write its state (running or"
+                            + " standby), the system's uptime and the daemon's PID to this file.")
     String healthFile;
 
     @Option(

@@ -60,7 +60,7 @@ final class TopCommand extends Subcommand {
     public Integer call() throws IOException, InterruptedException {
         refuseIf(
                 !(interval > 0 && interval <= INTERVAL_MAX),
-                "--interval: " + interval + ": want 0.1 to 3600 seconds");
+                "--interval: " + interval + ": want more than 0 and at most 3600 seconds");
         refuseIf(count < 0, "--count: want 0 or more");
         Duration pause = Duration.ofMillis(Math.max(1, Math.round(interval * MILLIS)));
         String prefix = databasePrefix == null ? weave.configuredDatabasePrefix() : databasePrefix;

@@ -12,8 +12,8 @@ public final class IdentityOptions {
             names = IdentitySettings.FLAG,
             paramLabel = "<path>",
             description =
-                    "Do not start without the member's key in this file. [<db-prefix>identity, if"
-                            + " present]")
+                    "File with this member's key. If the flag is given, the daemon does"
+                            + " not start without the key. [<db-prefix>identity, if present]")
     String file;
 
     /** Not a flag: {@code Flags} derives it from the whole command line. */

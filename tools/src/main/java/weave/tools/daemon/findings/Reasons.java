@@ -168,9 +168,10 @@ public final class Reasons {
     public static final String INTERNAL_DNS_UNAVAILABLE = "InternalDnsUnavailable";
 
     // Security warnings
-    // These insecure settings are listed last, in the area `hardening`. Add the flag to
-    // `/etc/weave/weaved.conf`, or to `EXTRA_ARGS` in Kubernetes and Docker's managed plugin, and
-    // restart the daemon. See docs/security.md.
+    // These findings report insecure settings. They are listed last, in the area `hardening`. Add
+    // the flag that a row names to `/etc/weave/weaved.conf`, and reload the service. In Kubernetes
+    // and Docker's managed plugin, add the flag to `EXTRA_ARGS` and restart the daemon. See
+    // docs/security.md.
 
     /**
      * Warn: traffic is unencrypted, and any host can join. Use {@code weave invite} or {@code
@@ -277,7 +278,7 @@ public final class Reasons {
 
     /**
      * Warn: encrypted connections use sleeve, because this host cannot use ESP. Load {@code esp4}
-     * and restart, or set {@code --datapath=sleeve}.
+     * and restart, or set {@code --encrypted-datapath=sleeve}.
      */
     public static final String ESP_UNAVAILABLE = "EspUnavailable";
 
@@ -300,8 +301,8 @@ public final class Reasons {
     public static final String PROXY_UNAUTHENTICATED = "ProxyUnauthenticated";
 
     // Network policy
-    // Each reason lists up to ten policies. Findings about traffic last ten minutes. See
-    // docs/operating/policy.md.
+    // For most reason codes, the daemon lists at most ten policies or containers. A finding caused
+    // by traffic lasts ten minutes. See docs/operating/policy.md.
 
     /** Fail: the policy file is missing, blank or cannot be loaded. The previous policies stay. */
     public static final String POLICY_FILE_REJECTED = "PolicyFileRejected";
@@ -407,7 +408,7 @@ public final class Reasons {
     public static final String IPV6_UNAVAILABLE = "Ipv6Unavailable";
 
     // CNI
-    // These do not affect readiness. See docs/operating/cni.md.
+    // These findings do not affect the daemon's readiness. See docs/operating/cni.md.
 
     /**
      * Warn or fail: the plugin folder is read-only, full or {@code noexec}. This is only a warning

@@ -14,7 +14,8 @@ public final class UplinkMetrics implements MetricGroup {
     private static final Series DEPARTURES =
             Series.counter(
                     PREFIX + "departures_total",
-                    "Datagrams sent: `frame` by AF_XDP, all other values by the UDP sockets.",
+                    "Datagrams sent, by way: `frame` counts those sent by AF_XDP, and"
+                            + " every other value counts those sent by the UDP sockets.",
                     "way");
     private static final Series ARRIVALS =
             Series.counter(

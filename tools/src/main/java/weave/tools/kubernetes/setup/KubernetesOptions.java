@@ -59,8 +59,9 @@ public final class KubernetesOptions implements FlagGroup<Optional<KubernetesSet
             names = "--daemon-pod",
             paramLabel = "<name>",
             description =
-                    "This daemon's pod. With --handover, stand by for other pods' daemons; never"
-                            + " replace one outside a pod.")
+                    "Name of this daemon's pod. With --handover, wait on standby while"
+                            + " another pod's daemon runs on the node, and never take over from a"
+                            + " daemon outside a pod.")
     String daemonPod;
 
     /** Empty without {@code --kubernetes}. */
