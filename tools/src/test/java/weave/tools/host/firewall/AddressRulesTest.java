@@ -2,6 +2,7 @@ package weave.tools.host.firewall;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static weave.tools.host.firewall.RulesHost.resource;
 
@@ -130,6 +131,19 @@ class AddressRulesTest {
                             + " type filter hook forward priority 0; %s; }; }\n".formatted(rules));
             assertEquals(BridgeRules.FOREIGN, host.bridgeVerdict().rules(), rules);
         }
+    }
+
+    @Test
+    void shouldReadTheKernelsRulesWhenTheChainIsLong() throws Exception {
+        String table =
+                "flush ruleset\ntable ip filter { chain FORWARD {"
+                        + " type filter hook forward priority 0;\n"
+                        + "iifname eth9 drop\n".repeat(1500)
+                        + "%s\n}; }\n";
+        host.nft(table.formatted(""));
+        assertNotEquals(BridgeRules.FOREIGN, host.bridgeVerdict().rules());
+        host.nft(table.formatted("ip dscp set 4 accept"));
+        assertEquals(BridgeRules.FOREIGN, host.bridgeVerdict().rules());
     }
 
     @Test

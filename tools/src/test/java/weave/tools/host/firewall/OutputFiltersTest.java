@@ -43,6 +43,22 @@ class OutputFiltersTest extends FiltersOnHost<OutputFilters> {
     }
 
     @Test
+    void shouldCountADropByMarkWhenTheMarkIsNotKubelets() throws Exception {
+        run("iptables-nft -A OUTPUT -m mark --mark 0x8000/0x8000 -j DROP");
+        assertEquals("", reason());
+        for (String match : List.of("--mark 0x4", "--mark 0x4/0x4", "! --mark 0")) {
+            assertFilters(
+                    "iptables-nft -A OUTPUT -m mark " + match + " -j DROP",
+                    "iptables-nft -F",
+                    "chain OUTPUT of table filter (iptables-nft) has rules");
+        }
+        assertFilters(
+                "iptables-legacy -t mangle -A POSTROUTING -m mark --mark 0x4 -j DROP",
+                "iptables-legacy -t mangle -F",
+                "chain POSTROUTING of table mangle (iptables-legacy) has rules");
+    }
+
+    @Test
     void shouldNotCountNatAndWhatIsForOtherPackets() throws Exception {
         run("iptables-nft -t nat -A POSTROUTING -s 172.17.0.0/16 -j MASQUERADE");
         run("iptables-nft -t nat -A OUTPUT -p tcp --dport 7 -j REDIRECT");

@@ -4,6 +4,7 @@ import static weave.linux.netlink.NetfilterConstants.NF_INET_POST_ROUTING;
 import static weave.linux.netlink.NetfilterConstants.NF_INET_PRE_ROUTING;
 
 import java.util.function.IntSupplier;
+import weave.core.fastdp.EspKernel;
 import weave.tools.host.firewall.rules.AddressSpan;
 import weave.tools.host.firewall.rules.Match;
 import weave.tools.host.firewall.rules.Match.Side;
@@ -15,6 +16,9 @@ import weave.tools.host.firewall.rules.Target;
  * decide, and addresses only narrow a rule: a container may use any.
  */
 final class PacketMatcher {
+    /** The default of kubelet's {@code --iptables-drop-bit}. */
+    private static final int KUBELET_DROP_MARK = 1 << 15;
+
     private final Traffic traffic;
     private final int hook;
     private final HostFacts host;
@@ -103,13 +107,17 @@ final class PacketMatcher {
 
     /**
      * A rule that marks the traffic is an obstacle itself, so only inherited marks count. VXLAN
-     * inherits that of the frame inside; only rules that drop or copy are trusted not to mean it.
+     * inherits that of the frame inside; only standard rules are trusted not to mean it: those that
+     * copy a mark, and those that drop by kubelet's bit or by ours.
      */
     private int possibleMarks(Rule rule) {
         if (traffic != Traffic.VXLAN) {
             return arrivingMarks.getAsInt();
         }
-        return rule.target() == Target.Kind.DROP || rule.target() == Target.Kind.COPY_MARK ? 0 : -1;
+        if (rule.target() == Target.Kind.DROP) {
+            return ~(KUBELET_DROP_MARK | EspKernel.MARK);
+        }
+        return rule.target() == Target.Kind.COPY_MARK ? 0 : -1;
     }
 
     private static Outcome evaluate(Match.Mark mark, int possibleMarks) {

@@ -79,7 +79,7 @@ public final class RuleTable {
         RuleTable decoded = ofNftables(reader, isIpv6);
         Function<String, RuleTable> reliable =
                 chain ->
-                        chains.getOrDefault(chain, List.of()).size() > CHECKED_RULES_MAX
+                        isServiceList(chain, chains.getOrDefault(chain, List.of()))
                                         || IptablesDialect.expresses(reader.rules(chain))
                                 ? listed
                                 : decoded;
@@ -88,6 +88,10 @@ public final class RuleTable {
                 chain -> reliable.apply(chain).source.apply(chain),
                 listed.serviceSource,
                 chain -> reliable.apply(chain).markSetters.apply(chain));
+    }
+
+    private static boolean isServiceList(String chain, List<String> rules) {
+        return chain.startsWith("KUBE-") && rules.size() > CHECKED_RULES_MAX;
     }
 
     boolean isIpv6() {
