@@ -53,8 +53,7 @@ public enum DataplaneCounter {
     VXLAN_MALFORMED("dropped: datagrams on the VXLAN port that were not valid VXLAN frames"),
     FRAMES_INJECTED("frames written to the local bridge"),
     BYTES_INJECTED("bytes written to the local bridge, including refused frames"),
-    DATAGRAM_HAND_OVER_OVERFLOW(
-            "dropped: datagrams for another queue whose ring buffer was full"),
+    DATAGRAM_HAND_OVER_OVERFLOW("dropped: datagrams for another queue whose ring buffer was full"),
     RECEIVE_NO_CONNECTION("dropped: datagrams from a sender that is not a connected peer"),
     RECEIVE_TOO_SHORT("dropped: datagrams shorter than their header"),
     RECEIVE_FORGED(

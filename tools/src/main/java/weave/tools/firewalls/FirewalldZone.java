@@ -249,7 +249,8 @@ final class FirewalldZone {
 
     private Optional<String> reload(Ruleset rules) {
         Optional<String> obstacle =
-                new FirewalldReload(cmd, name(), policy(), () -> ReloadDamage.find(cmd, rules)).run();
+                new FirewalldReload(cmd, name(), policy(), () -> ReloadDamage.find(cmd, rules))
+                        .run();
         LOG.log(
                 Level.INFO,
                 obstacle.map(why -> "firewalld: not reloaded, because " + why)
