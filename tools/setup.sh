@@ -378,6 +378,20 @@ download_network_manager() (
     echo "$installed" >"$folder/complete"
 )
 
+# For VirtualMachinesIT, which installs these packages only in its own machines. A migration goes through SSH.
+download_libvirt() (
+    folder=$CACHE/libvirt
+    installed=$(dpkg-query -W | cksum)
+    [ "$(cat "$folder/complete" 2>/dev/null)" != "$installed" ] || exit 0
+    say "downloading libvirt from Debian"
+    patiently "reading the lists of packages" read_package_lists
+    rm -rf "$folder" && mkdir -p "$folder/partial" || exit
+    patiently downloading apt_quietly -o APT::Sandbox::User=root -o "Dir::Cache::archives=$folder" \
+        --download-only install --reinstall --no-install-recommends libvirt-{daemon-system,clients} openssh-server \
+        || die "apt-get could not download libvirt"
+    echo "$installed" >"$folder/complete"
+)
+
 # Prints this machine's architecture by Debian's name.
 native_architecture() {
     case $(uname -m) in

@@ -108,7 +108,7 @@ soak_seeds() { unit_tests -Pprivileged "-Dtest.seed=$SRANDOM"; }
 
 soak_long() {
     local tags='-Dgroups=soak&!alone&!sid-only&!released&!equivalence'
-    download_host_software && download_network_manager || return
+    download_host_software && download_network_manager && download_libvirt || return
     unit_tests -Pprivileged "$WITH_SOAK" "$tags" && parallel_tests "$WITH_SOAK" "$tags"
 }
 

@@ -20,6 +20,7 @@ class CheckSoakTest {
             mode=soak units=no hosts=yes
             download_host_software() { :; }
             download_network_manager() { :; }
+            download_libvirt() { :; }
             unpack_sid() { :; }
             build_release() { :; }
             released_image() { :; }

@@ -26,7 +26,7 @@ class DocsTest {
 
     private static final Pattern PAGE_NAME =
             Pattern.compile("\\b(docs/|operating/)[a-z0-9/-]+\\.md");
-    private static final int OPERATING_PAGES_MAX = 24;
+    private static final int OPERATING_PAGES_MAX = 26;
 
     private static final Path TOP = TidyTest.top();
     private static final Path INDEX = TOP.resolve("docs/README.md");

@@ -32,7 +32,7 @@ final class FirewalledHosts implements AutoCloseable {
 
     static final String TRAFFIC = fetch("one", "two.weave.local") + fetch("one", "198.51.100.2");
 
-    private static final String INSTALL_SOFTWARE =
+    static final String INSTALL_SOFTWARE =
             """
             printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
             dpkg -i --force-unsafe-io /tmp/*.deb
@@ -67,9 +67,7 @@ final class FirewalledHosts implements AutoCloseable {
         Machine machine = Machine.boot(Files.createDirectory(folder.resolve("host" + number)));
         machines.add(machine);
         machine.copy(built, "/var/tmp/weaved.deb");
-        for (Path file : packages("")) {
-            machine.copy(file, "/tmp/" + file.getFileName());
-        }
+        copyPackages(machine, "host-software", "");
         machine.run(INSTALL_SOFTWARE + ADD_OUTSIDE);
         machine.run(
                 """
@@ -89,22 +87,24 @@ final class FirewalledHosts implements AutoCloseable {
     /** Replaces firewalld with version 2.3 of Debian 13, which needs nothing newer to run. */
     static void installFirewalld2(Machine machine) throws IOException, InterruptedException {
         machine.run("rm /tmp/*.deb");
-        for (Path file : packages("firewalld-2")) {
-            machine.copy(file, "/tmp/" + file.getFileName());
-        }
+        copyPackages(machine, "host-software", "firewalld-2");
         machine.run(
                 "dpkg -i --force-unsafe-io --force-depends /tmp/*.deb; systemctl stop firewalld");
     }
 
-    private static List<Path> packages(String subfolder) throws IOException {
+    /** Copies the packages of a download in the cache to the machine's /tmp. */
+    static void copyPackages(Machine machine, String download, String subfolder)
+            throws IOException, InterruptedException {
         String home = System.getenv().getOrDefault("HOME", "/root");
         String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", home + "/.cache");
-        Path software = Path.of(cache, "weaved", "host-software");
+        Path software = Path.of(cache, "weaved", download);
         assertTrue(
                 Files.exists(software.resolve("complete")),
                 software + " is missing: tools/check downloads it");
         try (Stream<Path> files = Files.list(software.resolve(subfolder))) {
-            return files.filter(file -> file.toString().endsWith(".deb")).toList();
+            for (Path file : files.filter(it -> it.toString().endsWith(".deb")).toList()) {
+                machine.copy(file, "/tmp/" + file.getFileName());
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package weave.tools.packaged;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,36 +20,75 @@ import weave.testkit.Await;
 import weave.tools.check.DaemonFaults;
 
 /** A machine with systemd, made of namespaces: see {@code src/test/package/machine}. */
-final class Machine implements AutoCloseable {
+final class Machine implements Shell, AutoCloseable {
     private static final Duration BOOT = Duration.ofSeconds(120);
     private static final List<Path> GROUPS =
             List.of(Path.of("/sys/fs/cgroup/unified"), Path.of("/sys/fs/cgroup"));
+
+    private static final String SCRIPT =
+            Path.of("src/test/package/machine").toAbsolutePath().toString();
+
+    /** Mounts a disk in memory, which lasts until the standard input is closed. */
+    private static final String DISK =
+            """
+            mount -t tmpfs tmpfs "$0"; cd "$0"; mkdir upper work root
+            mount -t overlay -o lowerdir=/,upperdir=upper,workdir=work overlay root
+            echo mounted; exec cat
+            """;
 
     private static final AtomicInteger COUNT = new AtomicInteger();
 
     private final String name =
             "weaved-test-" + ProcessHandle.current().pid() + "-" + COUNT.incrementAndGet();
     private final Path log;
-    private final Process process;
+    private final List<String> launcher = new ArrayList<>(List.of(SCRIPT, name));
+    private Process process;
 
-    private Machine(Path folder) throws IOException {
+    /** Keeps the disk while the machine is off; null if the machine cannot reboot. */
+    private Process disk;
+
+    private Machine(Path folder) {
         log = folder.resolve("machine.log");
-        process =
-                new ProcessBuilder("src/test/package/machine", name)
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile())
-                        .start();
     }
 
     static Machine boot(Path folder) throws IOException {
+        return new Machine(folder).powerOn();
+    }
+
+    /** The same for a machine that can {@link #reboot}. */
+    static Machine bootWithDisk(Path folder) throws IOException {
         Machine machine = new Machine(folder);
+        Path mount = Files.createDirectory(folder.resolve("disk")).toAbsolutePath();
+        machine.disk =
+                new ProcessBuilder("unshare", "--mount", "sh", "-ec", DISK, mount.toString())
+                        .redirectErrorStream(true)
+                        .start();
+        assertEquals("mounted", machine.disk.inputReader().readLine());
+        machine.launcher.addAll(0, List.of("nsenter", "-m", "-t", "" + machine.disk.pid()));
+        machine.launcher.add(mount.resolve("root").toString());
+        return machine.powerOn();
+    }
+
+    private Machine powerOn() throws IOException {
+        process =
+                new ProcessBuilder(launcher)
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile())
+                        .start();
         try {
-            Await.until(machine::said, BOOT, machine::isUp);
-            return machine;
+            Await.until(this::said, BOOT, this::isUp);
+            return this;
         } catch (AssertionError e) {
-            machine.close();
+            close();
             throw e;
         }
+    }
+
+    /** As after a power failure: only the disk stays, and links to other machines are gone. */
+    void reboot() throws IOException {
+        assertNotNull(disk, "boot it with a disk");
+        powerOff();
+        powerOn();
     }
 
     private String said() {
@@ -76,8 +116,8 @@ final class Machine implements AutoCloseable {
         return child.info().command().filter(path -> path.endsWith("/systemd")).isPresent();
     }
 
-    /** Runs a shell's commands and returns what they print; all have to succeed. */
-    String run(String commands) {
+    @Override
+    public String run(String commands) {
         try {
             Process shell = start(commands);
             shell.getOutputStream().close();
@@ -129,6 +169,16 @@ final class Machine implements AutoCloseable {
     /** Ends every process of it; its disk goes with the last one. */
     @Override
     public void close() {
+        try {
+            powerOff();
+        } finally {
+            if (disk != null) {
+                disk.destroyForcibly().onExit().join();
+            }
+        }
+    }
+
+    private void powerOff() {
         if (first().isPresent()) {
             checkDaemon();
         }
