@@ -341,19 +341,24 @@ install_promtool() (
     patiently downloading unpack_program promtool "$package" "$folder" || die "apt-get could not download $package"
 )
 
+# download_debs FOLDER DESCRIPTION PACKAGE...: replaces the folder by one with these packages, and those of their
+# dependencies that this machine lacks. Installs nothing.
+download_debs() {
+    say "downloading $2 from Debian"
+    patiently "reading the lists of packages" read_package_lists
+    rm -rf "$1" && mkdir -p "$1/partial" || exit
+    patiently downloading apt_quietly -o APT::Sandbox::User=root -o "Dir::Cache::archives=$1" \
+        --download-only install --reinstall --no-install-recommends "${@:3}" || die "apt-get could not download $2"
+}
+
 # For the tests beside firewalls and a resolver, which install these packages only in their own machines:
 # here that would start them and replace resolv.conf. The folder also has their missing dependencies, and
 # in firewalld-2 the version of Debian 13.
 download_host_software() (
     folder=$CACHE/host-software
-    request=(install --reinstall --no-install-recommends firewalld ufw systemd-resolved)
     installed=$(dpkg-query -W | cksum)
     [ "$(cat "$folder/complete" 2>/dev/null)" != "$installed" ] || [ ! -d "$folder/firewalld-2" ] || exit 0
-    say "downloading firewalld, ufw and systemd-resolved from Debian"
-    patiently "reading the lists of packages" read_package_lists
-    rm -rf "$folder" && mkdir -p "$folder/partial" || exit
-    patiently downloading apt_quietly -o APT::Sandbox::User=root -o "Dir::Cache::archives=$folder" \
-        --download-only "${request[@]}" || die "apt-get could not download firewalld, ufw and systemd-resolved"
+    download_debs "$folder" "firewalld, ufw and systemd-resolved" firewalld ufw systemd-resolved
     # shellcheck source=/dev/null # linted with its other readers
     . "$top/tools/src/debian.sh"
     use_debian "$(native_architecture)" "${DEBIAN_13[@]}"
@@ -367,12 +372,8 @@ download_network_manager() (
     folder=$CACHE/network-manager
     installed=$(dpkg-query -W | cksum)
     [ "$(cat "$folder/complete" 2>/dev/null)" != "$installed" ] || exit 0
-    say "downloading NetworkManager from Debian"
-    patiently "reading the lists of packages" read_package_lists
-    rm -rf "$folder" && mkdir -p "$folder/packages/partial" || exit
-    patiently downloading apt_quietly -o APT::Sandbox::User=root -o "Dir::Cache::archives=$folder/packages" \
-        --download-only install --reinstall --no-install-recommends network-manager \
-        || die "apt-get could not download NetworkManager"
+    rm -rf "$folder" || exit
+    download_debs "$folder/packages" NetworkManager network-manager
     for package in "$folder"/packages/*.deb; do dpkg-deb -x "$package" "$folder" || exit; done
     rm -r "$folder/packages"
     echo "$installed" >"$folder/complete"
@@ -383,12 +384,7 @@ download_libvirt() (
     folder=$CACHE/libvirt
     installed=$(dpkg-query -W | cksum)
     [ "$(cat "$folder/complete" 2>/dev/null)" != "$installed" ] || exit 0
-    say "downloading libvirt from Debian"
-    patiently "reading the lists of packages" read_package_lists
-    rm -rf "$folder" && mkdir -p "$folder/partial" || exit
-    patiently downloading apt_quietly -o APT::Sandbox::User=root -o "Dir::Cache::archives=$folder" \
-        --download-only install --reinstall --no-install-recommends libvirt-{daemon-system,clients} openssh-server \
-        || die "apt-get could not download libvirt"
+    download_debs "$folder" libvirt libvirt-{daemon-system,clients} openssh-server
     echo "$installed" >"$folder/complete"
 )
 
