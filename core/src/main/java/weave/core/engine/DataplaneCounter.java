@@ -71,7 +71,7 @@ public enum DataplaneCounter {
     RELAY_OVERFLOW("dropped: frames to relay while the ring buffer was full"),
     EVENT_OVERFLOW(
             "dropped: heartbeats and probes while the ring buffer to the daemon's"
-                    + " control thread was full");
+                    + " conductor thread was full");
 
     private static final String DROPPED = "dropped: ";
 
