@@ -229,7 +229,11 @@ public final class Node implements AutoCloseable {
 
     private void findName() throws IOException {
         NodeState.makeFolder(config.databasePrefix());
-        lock = closer.add(StateLock.take(config.databasePrefix(), "choose another --db-prefix"));
+        lock =
+                closer.add(
+                        StateLock.take(
+                                config.databasePrefix(),
+                                "stop it first, or choose another --db-prefix"));
         HostReset.forget(config);
         store = NodeState.open(config.databasePrefix());
         store.damage().ifPresent(damage -> LOG.log(Level.WARNING, damage));

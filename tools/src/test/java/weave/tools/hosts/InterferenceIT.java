@@ -76,7 +76,7 @@ class InterferenceIT {
         String used = host.folder().resolve("weave").toString();
         refused(
                 host,
-                "another weaved uses " + used + "; choose another --db-prefix",
+                "another weaved uses " + used + "; stop it first, or choose another --db-prefix",
                 "--db-prefix=" + used);
     }
 

@@ -67,8 +67,9 @@ class ShutdownTest {
                 line.endsWith(
                         "another weaved uses "
                                 + prefix
-                                + "; choose another --db-prefix; also taken: --interface=weave,"
-                                + " --port=6783, --http-addr=127.0.0.1:6784,"
+                                + "; stop it first, or choose another --db-prefix;"
+                                + " also taken: --interface=weave, --port=6783,"
+                                + " --http-addr=127.0.0.1:6784,"
                                 + " --status-addr=127.0.0.1:6782"),
                 line);
         first.destroy();
