@@ -7,7 +7,6 @@ import static weave.tools.packaged.FirewalledHosts.INSTALL;
 import static weave.tools.packaged.FirewalledHosts.START_FIREWALLD;
 import static weave.tools.packaged.FirewalledHosts.TRAFFIC;
 import static weave.tools.packaged.FirewalledHosts.assertFails;
-import static weave.tools.packaged.FirewalledHosts.await;
 import static weave.tools.packaged.FirewalledHosts.awaitFinding;
 import static weave.tools.packaged.FirewalledHosts.awaitNoFinding;
 import static weave.tools.packaged.FirewalledHosts.fetch;
@@ -74,11 +73,11 @@ class FirewalldReloadIT {
         assertEquals(4, before.lines().count(), before);
 
         host.run(INSTALL + ATTACH);
-        await(host, TRAFFIC + "ip netns exec one ping -c 1 $(weave expose)");
+        host.await(TRAFFIC + "ip netns exec one ping -c 1 $(weave expose)");
         assertEquals(before, otherRules(), "after the installation");
         // The default zone allows SSH, but not to containers; nor may others reach containers.
         host.run("systemd-run -q busybox httpd -f -p 22 -h /tmp/www");
-        await(host, fetch("outside", "198.51.100.1:22"));
+        host.await(fetch("outside", "198.51.100.1:22"));
         assertFails(host, fetch("one", "$(weave expose):22"));
         host.run("ip -n outside route add default via 198.51.100.1");
         // In iptables, the accepting rule of weave expose precedes firewalld's.
@@ -89,7 +88,7 @@ class FirewalldReloadIT {
         follow(host, MESH);
         String rules = host.run(INTERIM_RULES);
         host.run("firewall-cmd --runtime-to-permanent; " + INSTALL + "systemctl restart weaved");
-        await(host, TRAFFIC);
+        host.await(TRAFFIC);
         awaitNoFinding(host);
         assertEquals(rules.lines().count(), host.run(INTERIM_RULES).lines().count());
         assertEquals(before, otherRules(), "after an upgrade and a restart");
@@ -110,11 +109,11 @@ class FirewalldReloadIT {
     void shouldTakeTheZoneAtTheOperatorsReloadWhenOneRuleHasPreventedOurs(String rule) {
         host.run(START_FIREWALLD + "iptables -P INPUT ACCEPT; " + rule);
         host.run(INSTALL + ATTACH);
-        await(host, TRAFFIC);
+        host.await(TRAFFIC);
         host.run("nft list ruleset 2>&1 | grep 113");
 
         host.run("firewall-cmd --reload");
-        await(host, TRAFFIC + HAS_ZONE);
+        host.await(TRAFFIC + HAS_ZONE);
         assertFails(host, INTERIM_RULES);
 
         host.run(DROP + "weave reset; iptables-save | grep 203.0.113.7");
@@ -128,7 +127,7 @@ class FirewalldReloadIT {
         String before = otherRules();
 
         host.run(INSTALL + ATTACH);
-        await(host, TRAFFIC + HAS_ZONE);
+        host.await(TRAFFIC + HAS_ZONE);
         // Debian 13's trigger would discard the runtime configuration.
         host.run(INSTALL + "firewall-cmd --query-port=8000/tcp");
         host.run("dpkg -P weaved; firewall-cmd --query-port=8000/tcp");
@@ -144,7 +143,7 @@ class FirewalldReloadIT {
         assertTrue(finding.contains("need the package nftables"), finding);
 
         follow(host, CONTAINERS);
-        await(host, TRAFFIC + HAS_ZONE);
+        host.await(TRAFFIC + HAS_ZONE);
         assertEquals(before, otherRules());
     }
 
@@ -155,7 +154,7 @@ class FirewalldReloadIT {
         installFirewalld2(host);
         host.run(set("FirewallBackend", backend) + set("StrictForwardPorts", "yes"));
         host.run(INSTALL + START_FIREWALLD + ATTACH);
-        await(host, TRAFFIC);
+        host.await(TRAFFIC);
         host.run(
                 """
                 nft "add table ip ports
@@ -168,7 +167,7 @@ class FirewalldReloadIT {
             follow(host, "StrictForwardPorts=yes");
         }
 
-        await(host, published);
+        host.await(published);
         follow(host, MESH);
         awaitNoFinding(host);
     }

@@ -118,17 +118,6 @@ final class FirewalledHosts implements AutoCloseable {
                 .formatted(namespace, server);
     }
 
-    /** Repeats the commands until they succeed. */
-    static void await(Machine machine, String commands) {
-        String attempt = "sh -ec '" + commands.replace("'", "'\\''") + "'";
-        Await.until(
-                () ->
-                        machine.run(
-                                "exec 2>&1; sh -x" + attempt.substring(4) + " || weave check || :"),
-                PATIENCE,
-                () -> machine.run(attempt + " >/dev/null 2>&1 && echo ok || :").equals("ok\n"));
-    }
-
     /** The lines of {@code weave check} about firewalls. */
     static String findings(Machine machine) {
         return machine.run("weave check | grep -E 'Firewall[A-Z]' || true");

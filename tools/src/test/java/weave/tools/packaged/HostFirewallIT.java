@@ -8,7 +8,6 @@ import static weave.tools.packaged.FirewalledHosts.START_FIREWALLD;
 import static weave.tools.packaged.FirewalledHosts.START_UFW;
 import static weave.tools.packaged.FirewalledHosts.TRAFFIC;
 import static weave.tools.packaged.FirewalledHosts.assertFails;
-import static weave.tools.packaged.FirewalledHosts.await;
 import static weave.tools.packaged.FirewalledHosts.awaitFinding;
 import static weave.tools.packaged.FirewalledHosts.awaitNoFinding;
 import static weave.tools.packaged.FirewalledHosts.commandOf;
@@ -56,9 +55,9 @@ class HostFirewallIT {
         awaitFinding(host, "traffic from containers to other networks, DNS queries");
         // Debian's firewalld does not depend on the package that has nft.
         host.run("mv /usr/sbin/nft /tmp");
-        await(host, "weave check --probe | grep 'fail .* to DNS .* install nftables'");
+        host.await("weave check --probe | grep 'fail .* to DNS .* install nftables'");
         host.run("mv /tmp/nft /usr/sbin");
-        await(host, "weave check --probe | grep 'fail .* to DNS .* table inet firewalld'");
+        host.await("weave check --probe | grep 'fail .* to DNS .* table inet firewalld'");
         assertFails(host, "ls /etc/firewalld/* | grep weaved");
         host.run(
                 """
@@ -71,7 +70,7 @@ class HostFirewallIT {
         String before = host.run(others);
 
         follow(host, CONTAINERS);
-        await(host, TRAFFIC);
+        host.await(TRAFFIC);
         assertEquals(before, host.run(others), "the runtime configuration has changed");
         assertTrue(awaitFinding(host, MESH).contains("--zone=work"));
         host.run("firewall-cmd --runtime-to-permanent");
@@ -95,16 +94,16 @@ class HostFirewallIT {
         follow(host, CONTAINERS);
         follow(host, MESH);
         awaitNoFinding(host);
-        await(host, TRAFFIC);
+        host.await(TRAFFIC);
 
         host.run("echo --configure-firewall >/etc/weave/weaved.conf; systemctl restart weaved");
         host.run("ufw --force reset; ufw allow weaved; " + START_UFW);
-        await(host, TRAFFIC);
+        host.await(TRAFFIC);
         host.run("ufw deny 53");
         follow(host, CONTAINERS);
-        await(host, TRAFFIC);
+        host.await(TRAFFIC);
         host.run(": >/etc/weave/weaved.conf; systemctl restart weaved");
-        await(host, "! (iptables-save; ip6tables-save) | grep WEAVE-DNS");
+        host.await("! (iptables-save; ip6tables-save) | grep WEAVE-DNS");
     }
 
     @ParameterizedTest
@@ -120,7 +119,7 @@ class HostFirewallIT {
         assertTrue(awaitFinding(host, CONTAINERS).contains("is in the zone work"));
         follow(host, CONTAINERS);
         follow(host, MESH);
-        await(host, TRAFFIC);
+        host.await(TRAFFIC);
 
         host.run("firewall-cmd --permanent --zone=weaved --remove-service=dns");
         host.run("firewall-cmd --reload");
@@ -130,9 +129,9 @@ class HostFirewallIT {
             awaitFinding(host, "weaved did not reload firewalld");
         }
         follow(host, CONTAINERS);
-        await(host, TRAFFIC);
+        host.await(TRAFFIC);
         host.run("firewall-cmd --zone=weaved --remove-interface=weave");
-        await(host, "firewall-cmd --zone=weaved --query-interface=weave");
+        host.await("firewall-cmd --zone=weaved --query-interface=weave");
 
         host.run("systemctl stop firewalld; dpkg -P weaved; " + START_FIREWALLD);
         assertFails(host, "firewall-cmd --get-zones | grep weaved");
@@ -141,7 +140,7 @@ class HostFirewallIT {
     @Test
     void shouldNotReloadWhenThatWouldReopenAService() {
         host.run(START_FIREWALLD + "firewall-cmd --remove-service=ssh; " + INSTALL + ATTACH);
-        await(host, TRAFFIC);
+        host.await(TRAFFIC);
         assertFails(host, "firewall-cmd --query-service=ssh");
     }
 
@@ -149,7 +148,7 @@ class HostFirewallIT {
     void shouldCreateAndRemoveTheZoneWhenFirewalldIsInstalledLater() {
         host.run("dpkg -P firewalld; rm -rf /etc/firewalld; " + INSTALL + ATTACH);
         host.run("dpkg -i /tmp/firewalld_*.deb; " + START_FIREWALLD);
-        await(host, "firewall-cmd --zone=weaved --query-interface=weave; " + TRAFFIC);
+        host.await("firewall-cmd --zone=weaved --query-interface=weave; " + TRAFFIC);
         host.run("weave reset");
         assertFails(host, "firewall-cmd --get-zones | grep weaved");
         assertFails(host, "firewall-cmd --permanent --get-policies | grep weaved");
@@ -170,7 +169,7 @@ class HostFirewallIT {
         follow(host, CONTAINERS);
         follow(host, MESH);
         host.run(ATTACH);
-        await(host, TRAFFIC);
+        host.await(TRAFFIC);
         awaitNoFinding(host);
     }
 
@@ -193,8 +192,7 @@ class HostFirewallIT {
                         ip netns add two; weave attach -h two.weave.local two
                         """
                         + serve("two"));
-        await(
-                host,
+        host.await(
                 "docker run --rm --network=weave $(weave dns-args) busy"
                         + " busybox timeout 10 busybox wget -qO /dev/null http://two/file");
         assertEquals("", finding(host, CONTAINERS));

@@ -6,7 +6,6 @@ import static weave.tools.packaged.FirewalledHosts.INSTALL;
 import static weave.tools.packaged.FirewalledHosts.START_FIREWALLD;
 import static weave.tools.packaged.FirewalledHosts.START_UFW;
 import static weave.tools.packaged.FirewalledHosts.assertFails;
-import static weave.tools.packaged.FirewalledHosts.await;
 import static weave.tools.packaged.FirewalledHosts.awaitNoFinding;
 import static weave.tools.packaged.FirewalledHosts.fetch;
 import static weave.tools.packaged.FirewalledHosts.serve;
@@ -65,24 +64,24 @@ class HostSoftwareIT {
     void shouldAllowOnlyForwardingAndDnsWhenTheQuickStartIsFollowed() throws IOException {
         host1.run(RESOLVED + START_FIREWALLD + INSTALL);
         host2.run(INSTALL + START_UFW);
-        await(host1, "weave check | grep 'firewalld blocks the mesh ports'");
-        await(host2, "weave check | grep 'ufw blocks the mesh ports'");
+        host1.await("weave check | grep 'firewalld blocks the mesh ports'");
+        host2.await("weave check | grep 'ufw blocks the mesh ports'");
 
         host1.run(START_CAPTURE);
         runQuickStart();
         startServers();
         awaitTraffic(false);
-        await(host1, "weave status connections | grep 'established.*encrypted'");
+        host1.await("weave status connections | grep 'established.*encrypted'");
         awaitNoFinding(host1);
         awaitNoFinding(host2);
-        await(host1, "weave check --probe");
-        await(host2, "weave check --probe");
+        host1.await("weave check --probe");
+        host2.await("weave check --probe");
         // The default zone allows SSH, but not to containers.
         host1.run("systemd-run -q busybox httpd -f -p 22 -h /tmp/www");
-        await(host1, fetch("outside", "198.51.100.1:22"));
+        host1.await(fetch("outside", "198.51.100.1:22"));
         assertFails(host1, fetch("box1", "$(weave expose):22"));
         host2.run("systemd-run -q busybox httpd -f -h /tmp/www");
-        await(host2, "curl -sf -o /dev/null http://$(weave expose)/file");
+        host2.await("curl -sf -o /dev/null http://$(weave expose)/file");
         assertFails(host2, fetch("box2", "$(weave expose)"));
 
         host1.run("firewall-cmd --reload");
@@ -90,7 +89,7 @@ class HostSoftwareIT {
         awaitTraffic(false);
 
         host2.run("systemctl restart weaved");
-        await(host2, "weave status connections | grep 'established.*encrypted'");
+        host2.await("weave status connections | grep 'established.*encrypted'");
         for (Machine host : List.of(host1, host2)) {
             host.run("grep '^--identity-file=' /etc/weave/weaved.conf");
         }
@@ -108,7 +107,7 @@ class HostSoftwareIT {
     @Test
     void shouldCarryBothFamiliesWhenTheFirewallsRestartInTheOtherOrder() throws IOException {
         host1.run(INSTALL + IPV6 + "systemctl restart weaved");
-        await(host1, "test -e /etc/firewalld/policies/weaved-out.xml");
+        host1.await("test -e /etc/firewalld/policies/weaved-out.xml");
         host1.run(RESOLVED + START_FIREWALLD);
         host2.run("ufw default reject; " + START_UFW + RESOLVED + INSTALL + IPV6);
         host2.run("systemctl restart weaved");
@@ -122,14 +121,14 @@ class HostSoftwareIT {
             host2.run(sysctl + "ufw disable; " + START_UFW);
             awaitTraffic(true);
         }
-        await(host1, "weave status connections | grep 'established.*encrypted'");
+        host1.await("weave status connections | grep 'established.*encrypted'");
         awaitNoFinding(host1);
         awaitNoFinding(host2);
 
         // Without an address on the bridge, only the daemon's route passes the reverse path filter.
         String remote = host2.run(address("box2", 6)).strip();
         host1.run("weave hide");
-        await(host1, fetch("box1", "[" + remote + "]"));
+        host1.await(fetch("box1", "[" + remote + "]"));
         host1.run("systemctl stop weaved; firewall-cmd --reload");
         host1.run(fetch("box1", "[$(" + address("local", 6) + ")]"));
     }
@@ -140,9 +139,9 @@ class HostSoftwareIT {
         host1.run("firewall-cmd --add-service=weaved");
         host2.run(INSTALL + START_UFW + "ufw allow weaved; weave connect host1");
         // Members use VXLAN only on a kernel with ESP.
-        await(host2, "weave status connections | grep 'established.*fastdp'");
+        host2.await("weave status connections | grep 'established.*fastdp'");
         host2.run(attach("box2") + serve("box2"));
-        await(host1, fetch("box1", "box2.weave.local"));
+        host1.await(fetch("box1", "box2.weave.local"));
 
         assertEquals(PLAINTEXT, capturedPlaintext());
     }
@@ -160,7 +159,7 @@ class HostSoftwareIT {
         assertFails(host2, "test -e /var/lib/weave/weaveidentity");
         host1.run("weave revoke host2");
         host2.run(join);
-        await(host1, "ip netns exec box1 ping -c 1 -W 1 box2.weave.local");
+        host1.await("ip netns exec box1 ping -c 1 -W 1 box2.weave.local");
 
         // As if a copy of the disk had booted with another machine ID.
         host2.run(
@@ -170,7 +169,7 @@ class HostSoftwareIT {
                 """);
         assertFails(host2, "systemctl start weaved");
         host2.run(join + "; " + attach("box3"));
-        await(host1, "ip netns exec box1 ping -c 1 -W 1 box3.weave.local");
+        host1.await("ip netns exec box1 ping -c 1 -W 1 box3.weave.local");
 
         host2.run("weave reset");
         host1.run("weave revoke clone");
@@ -204,7 +203,7 @@ class HostSoftwareIT {
             Machine host = line.startsWith("host1# ") || line.endsWith("firewalld") ? host1 : host2;
             String command = line.replaceFirst("^host\\d# ", "");
             if (command.contains(" ping ")) {
-                await(host, command);
+                host.await(command);
             } else if (command.startsWith("weave invite")) {
                 join = host.run("exec 2>/dev/null; " + command);
             } else if (command.equals("weave join <token>")) {
@@ -231,8 +230,8 @@ class HostSoftwareIT {
     }
 
     private void awaitTraffic(boolean hasIpv6) {
-        await(host1, traffic("box1", "box2", hasIpv6));
-        await(host2, traffic("box2", "box1", hasIpv6));
+        host1.await(traffic("box1", "box2", hasIpv6));
+        host2.await(traffic("box2", "box1", hasIpv6));
     }
 
     private static String traffic(String box, String remote, boolean hasIpv6) {

@@ -127,6 +127,16 @@ final class Machine implements Shell, AutoCloseable {
         }
     }
 
+    /** A failure also shows a trace of the last attempt and the output of {@code weave check}. */
+    @Override
+    public void await(String commands) {
+        try {
+            Shell.super.await("set -x; " + commands);
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + run("weave check || :"), e);
+        }
+    }
+
     /** Puts a file of this machine there. */
     void copy(Path file, String to) throws IOException, InterruptedException {
         Process shell = start("cat >" + to);
