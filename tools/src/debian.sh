@@ -69,5 +69,19 @@ begin_root() {
     chmod 1777 tmp
 }
 
+# module_files ROOT RELEASE MODULE...: prints the files of these kernel modules and their dependencies, in load order.
+module_files() {
+    modprobe -d "$1" -S "$2" --show-depends -a "${@:3}" | awk '$1 == "insmod" && !seen[$2]++ { print $2 }'
+}
+
+# copy_modules ROOT RELEASE MODULE...: copies those files into ./modules, and their load order into modules/order.
+copy_modules() {
+    local file
+    module_files "$@" | while read -r file; do
+        cp "$file" modules/
+        basename "$file" >>modules/order
+    done
+}
+
 # unpack_package FILE [TAR-OPTION...]: into the current folder.
 unpack_package() { dpkg-deb --fsys-tarfile "$1" | tar -xp --keep-directory-symlink --no-same-owner "${@:2}"; }

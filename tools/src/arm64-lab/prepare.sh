@@ -64,8 +64,7 @@ prepare_kernel() (
     ln -s usr/lib lib
     PATH=$PATH:/sbin:/usr/sbin
     depmod -b . "$release" 2>/dev/null
-    modprobe -d . -S "$release" -a --show-depends "${ROOT_MODULES[@]}" \
-        | awk '$1 == "insmod" && !seen[$2]++ {print 10 + n++, $2}' \
+    module_files . "$release" "${ROOT_MODULES[@]}" | nl -v 10 \
         | while read -r order file; do xz -dc "$file" >"stage/modules/$order.ko"; done
     cp "$guest/root/usr/bin/busybox" stage/bin/
     install -m 755 "$top/tools/src/arm64-lab/init" stage/

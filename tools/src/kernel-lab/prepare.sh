@@ -2,7 +2,7 @@
 # set by the reader, with say, die and apt_install of tools/setup.sh, and tools/src/debian.sh.
 
 # What the root is made of, loaded before there is one; a process needs the last one only.
-ROOT_MODULES='virtio_pci virtio_console virtio-rng 9pnet_virtio 9p overlay'
+ROOT_MODULES=(virtio_pci virtio_console virtio-rng 9pnet_virtio 9p overlay)
 # The folders of modules that are of use in here; the rest is left out, for it is most.
 KEPT_MODULES='arch crypto lib net drivers/net/*.ko* drivers/net/bonding drivers/net/ipvlan
     drivers/net/team drivers/net/vxlan drivers/net/wireguard drivers/virtio drivers/block
@@ -111,7 +111,7 @@ unpack_kernel() {
 }
 
 make_initramfs() {
-    local root=$1 release=$2 to=$3 stage module file
+    local root=$1 release=$2 to=$3 stage
     stage=$(mktemp -d "$cache/initramfs.XXXXXX")
     (
         cd "$stage"
@@ -119,13 +119,8 @@ make_initramfs() {
         cp "$(command -v busybox)" bin/busybox
         cp "$top/tools/src/kernel-lab/init" init
         chmod 755 init
-        [ "$suite" != process ] || ROOT_MODULES=overlay
-        for module in $ROOT_MODULES; do
-            modprobe -d "$root/usr" -S "$release" --show-depends "$module"
-        done | awk '$1 == "insmod" && !seen[$2]++ {print $2}' | while read -r file; do
-            cp "$file" modules/
-            basename "$file" >>modules/order
-        done
+        [ "$suite" != process ] || ROOT_MODULES=(overlay)
+        copy_modules "$root/usr" "$release" "${ROOT_MODULES[@]}"
         find . | busybox cpio -o -H newc 2>/dev/null
     ) >"$to"
     rm -rf "$stage"
