@@ -130,7 +130,8 @@ soak_families() { WEAVED_FAMILIES=$1 soak_tagged "cluster&(!soak|families)${2:-}
 
 soak_sid() {
     patiently "downloading from Debian sid" unpack_sid "$work/sid" || return
-    WEAVED_SID=$work/sid/root/usr parallel_tests "$WITH_SOAK" -Dgroups=sid
+    local -x WEAVED_SID=$work/sid/root/usr
+    parallel_tests "$WITH_SOAK" -Dgroups=sid && soak_tagged 'sid&alone'
 }
 
 # soak_kernel KERNEL ARGUMENT...: those of tools/kernel-lab that select tests.

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import weave.testkit.Alone;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 import weave.testkit.Privileged;
@@ -268,6 +269,7 @@ class ComposeIT {
         }
     }
 
+    @Alone
     @Soak
     @Test
     void shouldStartManyAtOnce() throws Exception {
