@@ -210,7 +210,8 @@ class UplinkIT {
             assertTrue(arrived(host) > 1_000, host.get("/report"));
             assertTrue(receivedByQueues(host) > 1_000, host.get("/report"));
             if (hosts.size() == 2) {
-                assertTrue(host.counter("DatagramsHandedOver") > 1_000, host.get("/report"));
+                // Only until the lane has moved to the queue at which it arrives.
+                assertTrue(host.counter("DatagramsHandedOver") > 0, host.get("/report"));
             }
         }
     }

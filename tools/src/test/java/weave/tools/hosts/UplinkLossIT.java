@@ -142,13 +142,13 @@ class UplinkLossIT {
                 new DatagramPacket(new byte[100], 100, new InetSocketAddress(one.address(), 6783));
         try (DatagramSocket socket = two.namespace().call(() -> new DatagramSocket())) {
             for (int round = 0; round < 4; round++) {
-                long dropped = one.counter("FillRingEmpty");
+                long dropped = one.counter("RxRingFull");
                 one.pause();
                 for (int i = 0; i < 10_000; i++) {
                     socket.send(junk);
                 }
                 one.resume();
-                assertTrue(one.counter("FillRingEmpty") > dropped);
+                assertTrue(one.counter("RxRingFull") > dropped);
                 // Over a second, so that the daemon checks each flood separately.
                 left.namespace().run("ping", "-q", "-c", "7", "-i", "0.2", right.ip()).orFail();
             }
