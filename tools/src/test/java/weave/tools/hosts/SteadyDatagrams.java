@@ -33,7 +33,10 @@ final class SteadyDatagrams implements AutoCloseable {
     private int sent;
     private IOException trouble;
 
-    /** A run of lost datagrams. */
+    /**
+     * A run of lost datagrams, which ends when {@link #SOME} arrive in a row. During a
+     * reconnection, a few can take the old route over the new connection before it is established.
+     */
     record Gap(int first, int count) {}
 
     /** Both ends use the port, so the same addresses and port make the same connection. */
@@ -87,12 +90,18 @@ final class SteadyDatagrams implements AutoCloseable {
             // Until the first one arrives, the path is still being set up.
             int first = arrived.nextClearBit(arrived.nextSetBit(0));
             while (first < end) {
-                int next = arrived.nextSetBit(first);
+                int next = endOfGap(first, end);
                 gaps.add(new Gap(first, next - first));
                 first = arrived.nextClearBit(next);
             }
         }
         return gaps;
+    }
+
+    private int endOfGap(int first, int end) {
+        int next = arrived.nextSetBit(first);
+        int lost = arrived.nextClearBit(next);
+        return lost < end && lost - next < SOME ? endOfGap(lost, end) : next;
     }
 
     void requireNoneLost() {
