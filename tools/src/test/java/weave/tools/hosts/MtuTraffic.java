@@ -13,6 +13,7 @@ import java.net.SocketTimeoutException;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import weave.testkit.Await;
 import weave.testkit.NetworkNamespace;
 
@@ -94,17 +95,21 @@ final class MtuTraffic {
         return true;
     }
 
-    /** Waits until a long echo request brings an ICMP error with this MTU. */
+    /**
+     * Waits until a long echo request brings an ICMP error with this MTU. The route cache cannot
+     * show that: some kernels record no path MTU below 1280.
+     */
     static void awaitError(NetworkNamespace from, String address, int mtu) {
-        Supplier<String> route = () -> from.ip("route get " + address);
-        Await.until(
-                () -> "an ICMP error reports " + mtu + ": " + route.get(),
-                Host.SOON,
+        Pattern error = Pattern.compile("From .*mtu ?= ?" + mtu + "\\b");
+        Supplier<String> ping =
                 () -> {
                     forgetPathMtus(from);
-                    from.run("ping", "-nc1", "-W0.3", "-Mdo", "-s" + mtu, address);
-                    return route.get().contains(" mtu " + mtu + " ");
-                });
+                    return from.run("ping", "-nc1", "-W0.3", "-Mdo", "-s" + mtu, address).stdout();
+                };
+        Await.until(
+                () -> "an ICMP error reports " + mtu + ": " + ping.get(),
+                Host.SOON,
+                () -> error.matcher(ping.get()).find());
     }
 
     static void awaitMtu(NetworkNamespace namespace, String link, int mtu) {
