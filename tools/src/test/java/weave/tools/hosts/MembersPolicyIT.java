@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Await;
@@ -184,6 +185,9 @@ class MembersPolicyIT {
     }
 
     @Soak
+    @Tag("released")
+    @Tag("later")
+    @Tag("latest")
     @Test
     void shouldRefuseToApplyWhenAMemberRunsAnOlderRelease() throws Exception {
         Host admin = lab.host("admin");
