@@ -28,11 +28,13 @@ boot_with_release() {
 }
 
 start_password_mesh() {
-    local n
+    local n flags=--password-file=/etc/weave/passwords
+    # The changelog's step for 0.1.0, which cannot hand over while this kernel verifies its flow programs.
+    [[ $(uname -r) != 6.18.* ]] || flags+=' --flows=false'
     for n in 1 2; do
         on "host$n" "dpkg -i /var/tmp/released.deb
             (umask 077; echo 'a password for two hosts in the lab' >/etc/weave/passwords)
-            printf '%s\n' --password-file=/etc/weave/passwords host$((3 - n)) >>/etc/weave/weaved.conf
+            printf '%s\n' $flags host$((3 - n)) >>/etc/weave/weaved.conf
             systemctl restart weaved"
     done
 }
