@@ -6,6 +6,7 @@
 # every @Soak test is in a part.
 SOAK_PARTS='
 seeds                -                -                soak_seeds
+long-units           -                -                soak_long_units
 long-1               -                DockerP          soak_long
 long-2               DockerP          Le               soak_long
 long-3               Le               Ret              soak_long
@@ -65,6 +66,7 @@ arm64-16k            -                -                soak_script arm64-lab --p
 '
 SID_PACKAGES=(containerd containernetworking-plugins docker.io docker-compose)
 WITH_SOAK=-Dexcluded.tests=kernel-lab
+LONG_TESTS='-Dgroups=soak&!alone&!sid-only&!released&!equivalence'
 # The releases that this version must work with. A test with the tag `first` is for that one alone, and one
 # with the tag `later` for the others.
 declare -A RELEASES=([first]=6a4af6f9 [previous]=73db4075 [latest]=2c4410a8)
@@ -106,10 +108,11 @@ run_soak_part() {
 # A -Dtest.seed among the caller's arguments comes later, and wins.
 soak_seeds() { unit_tests -Pprivileged "-Dtest.seed=$SRANDOM"; }
 
+soak_long_units() { unit_tests -Pprivileged "$WITH_SOAK" "$LONG_TESTS"; }
+
 soak_long() {
-    local tags='-Dgroups=soak&!alone&!sid-only&!released&!equivalence'
     download_host_software && download_network_manager && download_libvirt || return
-    unit_tests -Pprivileged "$WITH_SOAK" "$tags" && parallel_tests "$WITH_SOAK" "$tags"
+    parallel_tests "$WITH_SOAK" "$LONG_TESTS"
 }
 
 # soak_tagged TAGS [MAVEN-ARGUMENT...]: one class at a time.
