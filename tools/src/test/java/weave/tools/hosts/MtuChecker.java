@@ -113,6 +113,14 @@ final class MtuChecker {
             text.append("; uplink " + site.uplink + ", path " + site.path);
         }
         System.out.println(text);
+        sites.stream().filter(site -> site.isReleased).forEach(MtuChecker::applyCacheRemedy);
+    }
+
+    /** The changelog's remedy for 0.1.0, whose heartbeats are limited by the cached path MTU. */
+    private static void applyCacheRemedy(Site site) {
+        if (site.host.releasedVersion().equals("0.1.0")) {
+            site.host.namespace().ip("route flush cache");
+        }
     }
 
     /** The release loses one-shot datagrams on a narrow path, whatever its peers do. */
