@@ -67,8 +67,8 @@ arm64-16k            -                -                soak_script arm64-lab --p
 SID_PACKAGES=(containerd containernetworking-plugins docker.io docker-compose)
 WITH_SOAK=-Dexcluded.tests=kernel-lab
 LONG_TESTS='-Dgroups=soak&!alone&!sid-only&!released&!equivalence'
-# The releases that this version must work with. A test with the tag `first` is for that one alone, and one
-# with the tag `later` for the others.
+# The releases that this version must work with. A test with the tag `first` or `latest` is for that one alone,
+# and one with the tag `later` for all but the first.
 declare -A RELEASES=([first]=6a4af6f9 [previous]=73db4075 [latest]=2c4410a8)
 
 # soak_parts_named [NAME]: prints this part, the parts of this group, or all.
@@ -147,7 +147,7 @@ soak_script() { "$top/tools/$1" "${@:2}" && echo "$report_suffix" >>"$work/scrip
 soak_released() {
     local tree=$work/released-$1 tags='released&!first'
     [ "$1" != previous ] || tags='released&!first&!latest'
-    [ "$1" != first ] || tags='released&!later'
+    [ "$1" != first ] || tags='released&!later&!latest'
     build_release "${RELEASES[$1]}" "$tree" && released_image "$tree/tools/target/package" "$tree-image" || return
     local -x WEAVED_RELEASED=$tree/tools/target/dist WEAVED_RELEASED_IMAGE=$tree-image
     [ "$1" = first ] || soak_kernel process --tests weave.tools.hosts.ReleasedEspIT

@@ -135,7 +135,6 @@ class MemberChangesIT {
 
     @Soak
     @Tag("released")
-    @Tag("later")
     @Tag("latest")
     @Test
     void shouldRefuseNewFeaturesAndStayConnectedWhenAMemberRunsTheRelease() {

@@ -186,7 +186,6 @@ class MembersPolicyIT {
 
     @Soak
     @Tag("released")
-    @Tag("later")
     @Tag("latest")
     @Test
     void shouldRefuseToApplyWhenAMemberRunsAnOlderRelease() throws Exception {
