@@ -71,6 +71,10 @@ class XdpCardsTest {
                     () -> received.size() + " of " + sent.size() + " received",
                     LONG,
                     () -> {
+                        // As the engine does: the socket's buffer is full until the NIC has sent.
+                        if (pair.target().isUnsent()) {
+                            pair.target().flush();
+                        }
                         pair.sources().forEach(source -> receive(source, received));
                         return received.size() >= sent.size();
                     });
