@@ -41,7 +41,8 @@ kernels-6.1-1        -                -                soak_kernel process --soa
 kernels-6.1-2        -                -                soak_kernel process --soak --slice 2/3 --tests
 kernels-6.1-3        -                -                soak_kernel process --soak --slice 3/3 --tests
 kernels-no-ipv6      -                -                soak_kernel process --no-ipv6 --tests weave.tools.hosts.WithoutIpv6IT
-kernels-6.12         -                -                soak_kernel backports --tests
+kernels-6.12-1       -                -                soak_kernel backports --slice 1/2 --tests
+kernels-6.12-2       -                -                soak_kernel backports --slice 2/2 --tests
 kernels-5.10         -                -                soak_kernel oldest --tests weave.tools.hosts.BandwidthIT
 kernels-bpf-5.10-1   -                -                soak_kernel oldest --slice 1/2 --programs
 kernels-bpf-5.10-2   -                -                soak_kernel oldest --slice 2/2 --programs
