@@ -40,6 +40,7 @@ final class MtuChecker {
         int uplink;
         int path = RoutedUnderlay.JUMBO;
         boolean isReleased;
+        boolean obeysCachedPathMtu;
         boolean hasBeenNarrow;
 
         int narrowest() {
@@ -92,6 +93,7 @@ final class MtuChecker {
         List<String> all = new ArrayList<>(flags);
         if (isReleased) {
             site.host.by(Host.releasedWeaved());
+            site.obeysCachedPathMtu = site.host.releasedVersion().equals("0.1.0");
         } else {
             all.add("--mtu=auto");
         }
@@ -113,14 +115,10 @@ final class MtuChecker {
             text.append("; uplink " + site.uplink + ", path " + site.path);
         }
         System.out.println(text);
-        sites.stream().filter(site -> site.isReleased).forEach(MtuChecker::applyCacheRemedy);
-    }
-
-    /** The changelog's remedy for 0.1.0, whose heartbeats are limited by the cached path MTU. */
-    private static void applyCacheRemedy(Site site) {
-        if (site.host.releasedVersion().equals("0.1.0")) {
-            site.host.namespace().ip("route flush cache");
-        }
+        // The changelog's remedy for 0.1.0, whose heartbeats are limited by the cached path MTU.
+        sites.stream()
+                .filter(site -> site.obeysCachedPathMtu)
+                .forEach(site -> MtuTraffic.forgetPathMtus(site.host.namespace()));
     }
 
     /** The release loses one-shot datagrams on a narrow path, whatever its peers do. */

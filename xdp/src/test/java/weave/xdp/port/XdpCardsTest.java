@@ -71,7 +71,7 @@ class XdpCardsTest {
                     () -> received.size() + " of " + sent.size() + " received",
                     LONG,
                     () -> {
-                        // As the engine does: the socket's buffer is full until the NIC has sent.
+                        // As the engine does, because the kernel may take only part of a batch.
                         if (pair.target().isUnsent()) {
                             pair.target().flush();
                         }
