@@ -58,6 +58,12 @@ public final class DockerMonitor implements ContainerRuntime, Service {
     /** The running containers as they were last reported. */
     private final Map<String, RuntimeContainer> running = new ConcurrentHashMap<>();
 
+    /**
+     * The containers whose current run was reported as started. Docker can drop any single event,
+     * so the monitor may learn of a run from its network event alone.
+     */
+    private final Set<String> announced = ConcurrentHashMap.newKeySet();
+
     private final KeyedSequencer queues = new KeyedSequencer();
     private final ExecutorService workers = Threads.stoppable("weaved-docker");
     private final Thread events = Threads.unstarted("weaved-docker-events", this::followEvents);
@@ -169,7 +175,7 @@ public final class DockerMonitor implements ContainerRuntime, Service {
 
         @Override
         public void started(String id) {
-            enqueue(id, () -> publish(listeners, listener -> listener.started(id)));
+            enqueue(id, () -> publishStart(id, listeners));
             changed(id);
         }
 
@@ -272,7 +278,8 @@ public final class DockerMonitor implements ContainerRuntime, Service {
     private void compareOne(
             String id, Summary listed, List<Listener> fresh, AtomicBoolean isComplete) {
         RuntimeContainer known = running.get(id);
-        if (fresh.isEmpty() && known != null && listed != null && listed.matches(known)) {
+        boolean isUnchanged = known != null && listed != null && listed.matches(known);
+        if (fresh.isEmpty() && isUnchanged && announced.contains(id)) {
             publishState(known);
             return;
         }
@@ -292,18 +299,27 @@ public final class DockerMonitor implements ContainerRuntime, Service {
             publishEnd(id, found.isEmpty());
         }
         if (pid > 0) {
-            publish(isSameRun ? fresh : listeners, listener -> listener.started(id));
+            publishStart(id, isSameRun && announced.contains(id) ? fresh : listeners);
             publishState(found.orElseThrow());
         }
     }
 
+    private void publishStart(String id, List<Listener> receivers) {
+        announced.add(id);
+        publish(receivers, listener -> listener.started(id));
+    }
+
     private void publishState(RuntimeContainer container) {
-        running.put(container.id(), container);
+        RuntimeContainer known = running.put(container.id(), container);
+        if (known != null && known.pid() != container.pid()) {
+            announced.remove(container.id());
+        }
         publish(listeners, listener -> listener.updated(container));
     }
 
     private void publishEnd(String id, boolean isRemoved) {
         running.remove(id);
+        announced.remove(id);
         publish(listeners, isRemoved ? one -> one.destroyed(id) : one -> one.died(id));
     }
 

@@ -153,6 +153,32 @@ class DockerMonitorTest {
         await("destroyed a");
     }
 
+    /** Docker connects a container to its network first, and reports the start afterwards. */
+    @Test
+    void shouldReportAStartWhenOnlyTheNetworkEventArrives() {
+        begin(NEVER);
+        containers.put("a", new State("restarted", PID + 1));
+        containers.put("b", new State("new", PID));
+        containers.put("c", new State("usual", PID));
+        List.of("a", "b", "c").forEach(id -> event("network", "connect", "n", id));
+        event("container", "start", "c", "");
+        await("updated restarted", "updated new", "updated usual", "started c");
+
+        reported.clear();
+        event("network", "destroy", "other", "");
+        await("periodic");
+        assertEquals(List.of("started a", "started b"), reportedStarts());
+
+        reported.clear();
+        event("network", "destroy", "other", "");
+        await("periodic");
+        assertEquals(List.of(), reportedStarts());
+    }
+
+    private List<String> reportedStarts() {
+        return reported.stream().filter(line -> line.startsWith("started ")).sorted().toList();
+    }
+
     @Test
     void shouldCompareInFullWhenTheStreamIsReconnected() {
         begin(NEVER);

@@ -274,7 +274,10 @@ class DockerJoinIT {
                     .forEach(i ->
                             docker.sleeper("many" + i, QUICK, "--label=WEAVE_CIDR=net:default"));
             Await.until(
-                    () -> "all have addresses: " + host.weave("ps").stdout(),
+                    () ->
+                            "all have addresses: "
+                                    + host.weave("ps").stdout()
+                                    + docker.docker("ps", "-a").stdout(),
                     Host.SOON,
                     () ->
                             host.weave("ps")
