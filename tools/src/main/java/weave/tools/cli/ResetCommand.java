@@ -19,6 +19,7 @@ import weave.tools.cli.command.CommandException;
 import weave.tools.cli.command.Daemon;
 import weave.tools.cli.command.ExitStatus;
 import weave.tools.cli.command.Subcommand;
+import weave.tools.cli.containers.DnsClients;
 import weave.tools.daemon.config.IdentityFlag;
 import weave.tools.daemon.config.IdentitySettings;
 import weave.tools.host.Distribution;
@@ -66,6 +67,13 @@ final class ResetCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException {
+        DnsClients clients = DnsClients.find();
+        int status = reset();
+        clients.restoreOrphans(weave::complain);
+        return status;
+    }
+
+    private int reset() throws IOException {
         DepartureClient departure = new DepartureClient(weave.address());
         try {
             departure.warning().ifPresent(this::confirm);

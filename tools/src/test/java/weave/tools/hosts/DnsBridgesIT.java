@@ -147,6 +147,33 @@ class DnsBridgesIT {
         host.terminate();
     }
 
+    @Test
+    void shouldWarnOrRestoreTheFilesWhenTheNameServersAddressIsRemoved() throws IOException {
+        Host host = lab.host("leaving").start(BRIDGES);
+        Path netns = etc(host).resolve("netns");
+        Box box = new Box(lab, "box");
+        String address = attach(host, "-h", "box.weave.local", box.name()).orFail().strip();
+        // As if another daemon served it.
+        Path foreign = Files.createDirectory(netns.resolve("foreign")).resolve("resolv.conf");
+        String settings =
+                Files.readString(netns.resolve(box.name()).resolve("resolv.conf"))
+                        .replaceAll("nameserver .*", "nameserver 10.99.0.1");
+        Files.writeString(foreign, settings);
+        host.weave("expose", "10.2.0.9/16").orFail();
+
+        assertEquals("", inEtc(host, Host.WEAVE, "hide", "10.2.0.9").stderr());
+        assertEquals(
+                "weave: warning: %1$s has lost its name server; run weave attach --resolv-conf %1$s\n"
+                        .formatted(box.name()),
+                inEtc(host, Host.WEAVE, "hide").stderr());
+        attach(host, box.name()).orFail();
+        assertEquals(address, resolve(host, box, "box"));
+
+        inEtc(host, Host.WEAVE, "reset").orFail();
+        assertFalse(Files.exists(netns.resolve(box.name())));
+        assertEquals(settings, Files.readString(foreign));
+    }
+
     @Soak
     @Test
     void shouldRouteToTheServerWhenItListensOnAnotherAddress() throws IOException {

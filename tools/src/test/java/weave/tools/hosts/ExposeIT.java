@@ -136,6 +136,24 @@ class ExposeIT {
         right.namespace().ip("route del default");
     }
 
+    @Test
+    void shouldWarnWhenAnotherAddressKeepsTheSubnetMasqueraded() {
+        one.weave("expose", "10.2.0.98/16", "10.3.0.98/16").orFail();
+
+        var second = one.weave("expose", "--without-masquerade", "10.2.0.99/16");
+
+        assertEquals("10.2.0.99\n", second.orFail());
+        assertEquals(
+                "weave: warning: 10.2.0.0/16 is still masqueraded;"
+                        + " run weave expose --without-masquerade 10.2.0.98/16\n",
+                second.stderr());
+        var remedy = one.weave("expose", "--without-masquerade", "10.2.0.98/16");
+        assertEquals("", remedy.stderr());
+        String rules = one.namespace().run("iptables-save", "-t", "nat").orFail();
+        assertFalse(rules.contains("10.2.0.0/16"), rules);
+        assertTrue(rules.contains("10.3.0.0/16 -j MASQUERADE"), rules);
+    }
+
     /** A service inside is exported by a rule on any exposed host, wherever its container is. */
     @Test
     void shouldLetServicesBeExported() {

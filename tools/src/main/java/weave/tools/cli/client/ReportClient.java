@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import weave.gossip.ipam.Cidr;
 import weave.tools.daemon.findings.FindingReport;
 import weave.tools.daemon.report.Report;
 import weave.tools.daemon.report.ServiceReport;
@@ -30,6 +31,14 @@ public final class ReportClient {
     /** The bridge that containers are attached to; empty if there is none. */
     public Optional<String> bridge() throws IOException {
         return value("{{json .Host.Bridge}}").map(Json::text).filter(name -> !name.isEmpty());
+    }
+
+    /** The host's exposed addresses that are masqueraded. */
+    public List<Cidr> masqueraded() throws IOException {
+        return values("{{range .Host.Exposed}}{{if .Masqueraded}}{{json .Address}}{{end}}{{end}}")
+                .stream()
+                .map(address -> Cidr.parse(new Json(address).text()))
+                .toList();
     }
 
     /** The daemon's own connections, and targets that have none. */

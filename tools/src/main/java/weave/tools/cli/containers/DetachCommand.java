@@ -35,7 +35,9 @@ final class DetachCommand extends Subcommand {
                 ContainerArguments.split(spec, arguments, AddressRequest::parsePresent);
         Reply reply = weave.client().detach(given.container(), given.addresses());
         int status = TakenAway.print(weave, reply, given.addresses(), given.container());
-        detachedResolver(given, reply).ifPresent(resolver -> resolver.restore(weave::complain));
+        detachedResolver(given, reply)
+                .ifPresent(resolver ->
+                        resolver.restore("run weave detach again as root", weave::complain));
         return status;
     }
 

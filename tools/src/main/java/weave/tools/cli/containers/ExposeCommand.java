@@ -3,11 +3,14 @@ package weave.tools.cli.containers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import weave.gossip.ipam.Cidr;
 import weave.tools.cli.command.Patience;
 import weave.tools.cli.command.Subcommand;
+import weave.tools.support.http.BareHttp.Reply;
 import weave.tools.workload.addressing.AddressRequest;
 
 /** {@code weave expose}. */
@@ -48,6 +51,28 @@ final class ExposeCommand extends Subcommand {
     public Integer call() throws IOException {
         ContainerArguments.checkAddresses(spec, addresses, AddressRequest::parse);
         List<String> names = name == null ? List.of() : List.of(name);
-        return Patience.await(weave, client -> client.expose(addresses, !withoutMasquerade, names));
+        Reply reply =
+                Patience.ask(weave, client -> client.expose(addresses, !withoutMasquerade, names));
+        int status = weave.print(reply);
+        if (withoutMasquerade && reply.isSuccess()) {
+            warnIfStillMasqueraded(reply.body());
+        }
+        return status;
+    }
+
+    /** One masqueraded address keeps its whole subnet masqueraded. */
+    private void warnIfStillMasqueraded(String granted) throws IOException {
+        List<Cidr> exposed =
+                Stream.of(granted.strip().split("\\s+"))
+                        .map(address -> Cidr.ofOne(Cidr.literal(address)))
+                        .toList();
+        for (Cidr other : weave.report().masqueraded()) {
+            // An IPv6 twin follows its IPv4 address.
+            if (other.isIpv4() && exposed.stream().anyMatch(one -> one.isWithin(other))) {
+                weave.complain(
+                        "warning: %s is still masqueraded; run weave expose --without-masquerade %s"
+                                .formatted(other.network(), other));
+            }
+        }
     }
 }

@@ -27,6 +27,9 @@ final class HideCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         ContainerArguments.checkAddresses(spec, addresses, AddressRequest::parsePresent);
-        return TakenAway.print(weave, weave.client().hide(addresses), addresses, "the host");
+        DnsClients clients = DnsClients.find();
+        int status = TakenAway.print(weave, weave.client().hide(addresses), addresses, "the host");
+        clients.warnOfOrphans(weave::complain);
+        return status;
     }
 }

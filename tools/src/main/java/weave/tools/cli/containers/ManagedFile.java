@@ -38,6 +38,14 @@ record ManagedFile(Path path) {
         return lines;
     }
 
+    /** The lines in our block; none if the file has no block. */
+    List<String> ownLines() throws IOException {
+        List<String> all = lines();
+        int begin = all.indexOf(BEGIN);
+        int end = all.indexOf(END);
+        return begin >= 0 && end > begin ? all.subList(begin + 1, end) : List.of();
+    }
+
     private List<String> lines() throws IOException {
         String text = Files.exists(path) ? Files.readString(path, ISO_8859_1) : "";
         return text.isEmpty() ? List.of() : List.of(text.replaceFirst("\n\\z", "").split("\n", -1));

@@ -3,6 +3,7 @@ package weave.tools.cli.containers;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -29,6 +30,7 @@ record NamespaceResolver(Path etc, String name) {
     private static final Path NAMED = Path.of("/run/netns");
     private static final String RESOLV_CONF = "resolv.conf";
     private static final String NSSWITCH_CONF = "nsswitch.conf";
+    private static final String NAMESERVER = "nameserver ";
     private static final Pattern RESOLVER_LINE =
             Pattern.compile("^\\s*(nameserver|search|domain)\\s");
     private static final Pattern HOSTS_LINE = Pattern.compile("^\\s*hosts\\s*:");
@@ -176,8 +178,24 @@ record NamespaceResolver(Path etc, String name) {
                 .findFirst();
     }
 
-    /** Undoes {@link #write}. A failure is only noted: the container is detached already. */
-    void restore(Consumer<String> notes) {
+    /**
+     * The name servers that {@link #write} has set.
+     *
+     * @throws IllegalArgumentException if one is not an IP address
+     */
+    List<InetAddress> nameServers() throws IOException {
+        return file(RESOLV_CONF).ownLines().stream()
+                .filter(line -> line.startsWith(NAMESERVER))
+                .map(line -> InetAddress.ofLiteral(line.substring(NAMESERVER.length()).strip()))
+                .toList();
+    }
+
+    /**
+     * Undoes {@link #write}. A failure is only noted: the container is detached already.
+     *
+     * @param remedy what the user should do after a failure
+     */
+    void restore(String remedy, Consumer<String> notes) {
         try {
             boolean hadResolver = file(RESOLV_CONF).restore();
             if (file(NSSWITCH_CONF).restore() || hadResolver) {
@@ -191,7 +209,8 @@ record NamespaceResolver(Path etc, String name) {
                             + folder()
                             + ": "
                             + FileTrouble.reason(e)
-                            + "; run weave detach again as root");
+                            + "; "
+                            + remedy);
         }
     }
 }

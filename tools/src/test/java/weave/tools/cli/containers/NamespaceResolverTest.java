@@ -47,7 +47,7 @@ class NamespaceResolverTest {
         resolver.write(SETTINGS, notes::add);
         assertEquals(SETTINGS, active("resolv.conf"));
         assertFalse(Files.exists(folder.resolve("nsswitch.conf")));
-        resolver.restore(notes::add);
+        resolver.restore("retry", notes::add);
         assertFalse(Files.exists(folder));
         assertEquals(List.of(), notes);
     }
@@ -64,7 +64,7 @@ class NamespaceResolverTest {
                 active("resolv.conf"));
         assertEquals(inode, Files.getAttribute(file, "unix:ino"));
         assertEquals(1, notes.size(), notes.toString());
-        resolver.restore(notes::add);
+        resolver.restore("retry", notes::add);
         assertEquals(own, Files.readString(file));
     }
 
@@ -81,7 +81,7 @@ class NamespaceResolverTest {
         resolver.write(SETTINGS, notes::add);
         resolver.write(SETTINGS, notes::add);
         assertEquals(List.of("hosts: " + expected, "passwd: files sss"), active("nsswitch.conf"));
-        resolver.restore(notes::add);
+        resolver.restore("retry", notes::add);
         assertFalse(Files.exists(folder));
     }
 

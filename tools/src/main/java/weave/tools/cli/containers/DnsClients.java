@@ -1,0 +1,73 @@
+package weave.tools.cli.containers;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The namespaces to which {@code weave attach --resolv-conf} gave an address of this host as their
+ * name server. A command lists them before it removes addresses, and afterwards handles those that
+ * have lost their server. That leaves the namespaces of other daemons alone.
+ */
+public final class DnsClients {
+    private static final Path ETC = Path.of("/etc");
+
+    private final List<NamespaceResolver> served;
+
+    private DnsClients(List<NamespaceResolver> served) {
+        this.served = served;
+    }
+
+    /** Lists them as they are now. */
+    public static DnsClients find() {
+        try (Stream<Path> folders = Files.list(ETC.resolve("netns"))) {
+            return new DnsClients(
+                    folders.sorted()
+                            .map(one -> new NamespaceResolver(ETC, one.getFileName().toString()))
+                            .filter(DnsClients::hasLocalServer)
+                            .toList());
+        } catch (IOException | UncheckedIOException _) {
+            return new DnsClients(List.of());
+        }
+    }
+
+    private static boolean hasLocalServer(NamespaceResolver resolver) {
+        try {
+            for (InetAddress server : resolver.nameServers()) {
+                if (NetworkInterface.getByInetAddress(server) != null) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException | IllegalArgumentException _) {
+            // An unreadable or edited file is the user's.
+            return false;
+        }
+    }
+
+    /** Names each existing namespace that has lost its server since {@link #find}. */
+    void warnOfOrphans(Consumer<String> notes) {
+        for (NamespaceResolver resolver : orphans()) {
+            if (NamespaceResolver.ofDeleted(resolver.name()).isEmpty()) {
+                notes.accept(
+                        "warning: %1$s has lost its name server; run weave attach --resolv-conf %1$s"
+                                .formatted(resolver.name()));
+            }
+        }
+    }
+
+    /** Undoes the changes to the files of those that have lost their server since {@link #find}. */
+    public void restoreOrphans(Consumer<String> notes) {
+        orphans().forEach(resolver -> resolver.restore("remove the marked lines as root", notes));
+    }
+
+    private List<NamespaceResolver> orphans() {
+        return served.stream().filter(resolver -> !hasLocalServer(resolver)).toList();
+    }
+}
