@@ -56,6 +56,7 @@ class LanIT {
         host2.run("ip netns add routeless; weave attach 10.32.5.2/12 routeless");
         printer.await(ping("10.32.5.2", 84));
         checkLongPackets();
+        checkExposedHost2();
 
         guide.follow("Without masquerading");
         awaitRealSources();
@@ -75,6 +76,16 @@ class LanIT {
 
         checkPolicyWithMasquerading();
         assertEquals(List.of(), guide.unused());
+    }
+
+    /** The README's quick start leaves every host exposed. */
+    private void checkExposedHost2() {
+        host2.run("sysctl -qw net.bridge.bridge-nf-call-iptables=1");
+        host2.run("ip netns add box2; weave attach --resolv-conf box2");
+        web.awaitFailure(ping(PRINTER, 84));
+
+        guide.follow("If other hosts are exposed");
+        web.awaitOutput("198.51.100.1", sourceAt(PRINTER));
     }
 
     private void awaitRealSources() {
