@@ -163,8 +163,11 @@ class DnsBridgesIT {
 
         assertEquals("", inEtc(host, Host.WEAVE, "hide", "10.2.0.9").stderr());
         assertEquals(
-                "weave: warning: %1$s has lost its name server; run weave attach --resolv-conf %1$s\n"
-                        .formatted(box.name()),
+                "weave: warning: "
+                        + box.name()
+                        + " has no name server now; run weave attach --resolv-conf "
+                        + box.name()
+                        + "\n",
                 inEtc(host, Host.WEAVE, "hide").stderr());
         attach(host, box.name()).orFail();
         assertEquals(address, resolve(host, box, "box"));

@@ -56,7 +56,7 @@ public final class DnsClients {
         for (NamespaceResolver resolver : orphans()) {
             if (NamespaceResolver.ofDeleted(resolver.name()).isEmpty()) {
                 notes.accept(
-                        "warning: %1$s has lost its name server; run weave attach --resolv-conf %1$s"
+                        "warning: %1$s has no name server now; run weave attach --resolv-conf %1$s"
                                 .formatted(resolver.name()));
             }
         }
