@@ -157,7 +157,7 @@ class DnsBridgesIT {
         Path foreign = Files.createDirectory(netns.resolve("foreign")).resolve("resolv.conf");
         String settings =
                 Files.readString(netns.resolve(box.name()).resolve("resolv.conf"))
-                        .replaceAll("nameserver .*", "nameserver 10.99.0.1");
+                        .replaceAll("nameserver .*", "nameserver 203.0.113.53");
         Files.writeString(foreign, settings);
         host.weave("expose", "10.2.0.9/16").orFail();
 

@@ -147,6 +147,8 @@ class ExposeIT {
                 "weave: warning: 10.2.0.0/16 is still masqueraded;"
                         + " run weave expose --without-masquerade 10.2.0.98/16\n",
                 second.stderr());
+        var nested = one.weave("expose", "--without-masquerade", "10.2.7.1/24");
+        assertEquals(second.stderr(), nested.stderr());
         var remedy = one.weave("expose", "--without-masquerade", "10.2.0.98/16");
         assertEquals("", remedy.stderr());
         String rules = one.namespace().run("iptables-save", "-t", "nat").orFail();

@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -18,10 +21,13 @@ import java.util.stream.Stream;
 public final class DnsClients {
     private static final Path ETC = Path.of("/etc");
 
-    private final List<NamespaceResolver> served;
+    private final List<Client> clients;
 
-    private DnsClients(List<NamespaceResolver> served) {
-        this.served = served;
+    /** A namespace, and those of its name servers that were local when it was listed. */
+    private record Client(NamespaceResolver resolver, List<InetAddress> servers) {}
+
+    private DnsClients(List<Client> clients) {
+        this.clients = clients;
     }
 
     /** Lists them as they are now. */
@@ -30,25 +36,34 @@ public final class DnsClients {
             return new DnsClients(
                     folders.sorted()
                             .map(one -> new NamespaceResolver(ETC, one.getFileName().toString()))
-                            .filter(DnsClients::hasLocalServer)
+                            .flatMap(resolver -> asClient(resolver).stream())
                             .toList());
         } catch (IOException | UncheckedIOException _) {
             return new DnsClients(List.of());
         }
     }
 
-    private static boolean hasLocalServer(NamespaceResolver resolver) {
+    private static Optional<Client> asClient(NamespaceResolver resolver) {
         try {
-            for (InetAddress server : resolver.nameServers()) {
-                if (NetworkInterface.getByInetAddress(server) != null) {
-                    return true;
-                }
-            }
-            return false;
+            List<InetAddress> servers = localAmong(resolver.nameServers());
+            return servers.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new Client(resolver, servers));
         } catch (IOException | IllegalArgumentException _) {
             // An unreadable or edited file is the user's.
-            return false;
+            return Optional.empty();
         }
+    }
+
+    private static List<InetAddress> localAmong(List<InetAddress> addresses)
+            throws SocketException {
+        List<InetAddress> local = new ArrayList<>();
+        for (InetAddress address : addresses) {
+            if (NetworkInterface.getByInetAddress(address) != null) {
+                local.add(address);
+            }
+        }
+        return local;
     }
 
     /** Names each existing namespace that has lost its server since {@link #find}. */
@@ -68,6 +83,15 @@ public final class DnsClients {
     }
 
     private List<NamespaceResolver> orphans() {
-        return served.stream().filter(resolver -> !hasLocalServer(resolver)).toList();
+        return clients.stream().filter(DnsClients::isOrphan).map(Client::resolver).toList();
+    }
+
+    private static boolean isOrphan(Client client) {
+        try {
+            return localAmong(client.servers()).isEmpty();
+        } catch (SocketException _) {
+            // Its server may still exist, so its files must stay.
+            return false;
+        }
     }
 }

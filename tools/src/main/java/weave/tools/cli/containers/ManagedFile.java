@@ -24,26 +24,24 @@ record ManagedFile(Path path) {
 
     /** The lines as they are without our changes; none if there is no file. */
     List<String> usersLines() throws IOException {
-        List<String> lines = new ArrayList<>();
-        List<String> all = lines();
-        int begin = all.indexOf(BEGIN);
-        int end = all.indexOf(END);
-        for (int i = 0; i < all.size(); i++) {
-            String line = all.get(i);
-            boolean isOurs = begin >= 0 && i >= begin && i <= end;
-            if (!isOurs && !line.equals(BEGIN) && !line.equals(END)) {
-                lines.add(line.startsWith(DISABLED) ? line.substring(DISABLED.length()) : line);
-            }
-        }
+        List<String> lines = new ArrayList<>(lines());
+        blockIn(lines).clear();
+        lines.removeAll(List.of(BEGIN, END));
+        lines.replaceAll(
+                line -> line.startsWith(DISABLED) ? line.substring(DISABLED.length()) : line);
         return lines;
     }
 
-    /** The lines in our block; none if the file has no block. */
+    /** The lines of our block, with its markers; none if the file has no block. */
     List<String> ownLines() throws IOException {
-        List<String> all = lines();
-        int begin = all.indexOf(BEGIN);
-        int end = all.indexOf(END);
-        return begin >= 0 && end > begin ? all.subList(begin + 1, end) : List.of();
+        return blockIn(lines());
+    }
+
+    /** A view of the block, from marker to marker. */
+    private static List<String> blockIn(List<String> lines) {
+        int begin = lines.indexOf(BEGIN);
+        int end = lines.indexOf(END);
+        return begin >= 0 && end > begin ? lines.subList(begin, end + 1) : lines.subList(0, 0);
     }
 
     private List<String> lines() throws IOException {

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import weave.gossip.ipam.Cidr;
 import weave.tools.cli.command.CommandException;
 import weave.tools.support.FileTrouble;
 
@@ -186,7 +187,7 @@ record NamespaceResolver(Path etc, String name) {
     List<InetAddress> nameServers() throws IOException {
         return file(RESOLV_CONF).ownLines().stream()
                 .filter(line -> line.startsWith(NAMESERVER))
-                .map(line -> InetAddress.ofLiteral(line.substring(NAMESERVER.length()).strip()))
+                .map(line -> Cidr.literal(line.substring(NAMESERVER.length()).strip()))
                 .toList();
     }
 
