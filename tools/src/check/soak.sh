@@ -13,9 +13,10 @@ long-3               Le               Ret              soak_long
 long-4               Ret              -                soak_long
 timing-1             -                U                soak_timing
 timing-2             U                W                soak_timing
-timing-3             W                WeaveBenchI      soak_timing
-timing-4             WeaveBenchI      WeaveBenchL      soak_timing
-timing-5             WeaveBenchL      -                soak_timing
+timing-3             W                WeaveBenchHostsT soak_timing
+timing-4             WeaveBenchHostsT WeaveBenchI      soak_timing
+timing-5             WeaveBenchI      WeaveBenchL      soak_timing
+timing-6             WeaveBenchL      -                soak_timing
 history-1            -                -                soak_history 1
 history-2            -                -                soak_history 2
 boundary-hosts       -                -                soak_tagged soak&boundary

@@ -7,6 +7,7 @@ import static weave.tools.hosts.BenchHost.assertNamed;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import weave.testkit.Alone;
 import weave.testkit.Privileged;
@@ -83,8 +84,12 @@ class WeaveBenchHostsTuningIT {
         assertEquals("[\"--datapath=auto\"]", lines(results));
     }
 
-    /** The candidates keep the datapath, which would otherwise win by itself. */
+    /**
+     * The candidates keep the datapath, which would otherwise win by itself. With nine rounds, the
+     * interval leaves out one disturbed round, which would hide the smaller gain of the MTU.
+     */
     @Test
+    @Timeout(1200)
     void shouldFindTheRemediesAndKeepEncryptionWhenTheInstallationIsMistuned() {
         String[] flags = {
             "--password=wh4tever",
@@ -100,7 +105,7 @@ class WeaveBenchHostsTuningIT {
         JsonNode results =
                 measure(
                         TUNE,
-                        "--rounds=6",
+                        "--rounds=9",
                         "--measure=tcp",
                         "--variant=offloads=--offloads=on",
                         "--variant=mtu=--mtu=1398");
