@@ -36,7 +36,11 @@ record Activity(
     /**
      * The shares of a CPU's time; {@code user} and {@code interrupts} are parts of {@code busy}.
      */
-    record Cpu(int number, double busy, double user, double interrupts) {}
+    record Cpu(int number, double busy, double user, double interrupts) {
+        double kernel() {
+            return busy - user;
+        }
+    }
 
     /**
      * Between the first and the last of some samples.

@@ -86,16 +86,19 @@ final class Attribution {
         return Math.max(0, load.sum(Cpu::user) - load.ownUserCpus());
     }
 
-    /** Busy programs migrate, so CPUs are compared by their rank and not by their number. */
+    /**
+     * Busy programs migrate, so CPUs are compared by their rank and not by their number. The rise
+     * of the busy time is too low if a JIT compiler ran during a baseline; that of the time in the
+     * kernel is not.
+     */
     private Share busiestCpu(double added) {
         Map<Integer, Double> shares = new HashMap<>();
         for (int rank = 0; rank < load.cpus().size(); rank++) {
             Cpu cpu = load.cpus().get(rank);
             double rise = cpu.busy() - Math.max(busy(before, rank), busy(after, rank));
             double explained = cpu.busy() - Math.max(0, cpu.user() - load.ownUserCpus());
-            shares.put(
-                    cpu.number(),
-                    Math.max(addedInterrupts(cpu), Math.min(added, Math.min(rise, explained))));
+            double share = Math.max(Math.min(rise, explained), added(cpu, Cpu::kernel));
+            shares.put(cpu.number(), Math.max(added(cpu, Cpu::interrupts), Math.min(added, share)));
         }
         return Share.largest(shares);
     }
@@ -104,10 +107,10 @@ final class Attribution {
         return rank < activity.cpus().size() ? activity.cpus().get(rank).busy() : 0;
     }
 
-    private double addedInterrupts(Cpu cpu) {
-        double baseline =
-                higher(one -> one.cpus().stream().mapToDouble(Cpu::interrupts).max().orElse(0));
-        return Math.max(0, cpu.interrupts() - baseline);
+    /** How far a share of this CPU exceeds that of every CPU in the baselines. */
+    private double added(Cpu cpu, ToDoubleFunction<Cpu> share) {
+        double baseline = higher(one -> one.cpus().stream().mapToDouble(share).max().orElse(0));
+        return Math.max(0, share.applyAsDouble(cpu) - baseline);
     }
 
     private Share busiestQueue() {
@@ -161,7 +164,7 @@ final class Attribution {
         return load.cpus().stream()
                 .anyMatch(cpu ->
                         cpu.busy() >= LoadRules.FULL
-                                && addedInterrupts(cpu) >= NOTICEABLE
+                                && added(cpu, Cpu::interrupts) >= NOTICEABLE
                                 && cpu.user() - load.ownUserCpus() >= NOTICEABLE);
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import weave.bench.compare.Figure;
@@ -23,7 +24,7 @@ import weave.testkit.Seed;
 
 /**
  * The diagnosis of generated hosts, which may be larger than any test machine. {@code
- * WeaveBenchHostsLimitsIT} plants limits in a real kernel.
+ * WeaveBenchLimitsIT} plants limits in a real kernel.
  */
 class PlantedLimitsTest {
     private static final int SCENARIOS = 1000;
@@ -78,6 +79,10 @@ class PlantedLimitsTest {
         }
 
         HostsResult measure() {
+            return measure(SimulatedHost::baseline);
+        }
+
+        HostsResult measure(Function<SimulatedHost, Activity> baselineBefore) {
             Random random = new Random(seed);
             SimulatedHost host = new SimulatedHost(cpus, load, random);
             SimulatedHost quiet = new SimulatedHost(cpus, Load.NONE, random);
@@ -98,7 +103,7 @@ class PlantedLimitsTest {
                         probe,
                         new Evidence(
                                 Attribution.of(
-                                        host.baseline(),
+                                        baselineBefore.apply(host),
                                         host.measurement(streams, used, waited, rates),
                                         host.baseline(),
                                         true),
@@ -136,6 +141,18 @@ class PlantedLimitsTest {
             assertOnlyTheLimit(scenario, result);
             assertFalse(result.bottlenecks().isEmpty(), scenario::toString);
             assertEquals(List.of(), result.verdict().spoiled(), scenario::toString);
+        }
+    }
+
+    @Test
+    void shouldNameTheLimitWhenTheJitCompilersRunDuringABaseline() {
+        Random random = new Random(firstSeed);
+        for (long seed = firstSeed; seed < firstSeed + SCENARIOS; seed++) {
+            Scenario scenario = Scenario.of(seed, false);
+            HostsResult result = scenario.measure(host -> host.compiling(random.nextDouble()));
+
+            assertOnlyTheLimit(scenario, result);
+            assertFalse(result.bottlenecks().isEmpty(), scenario::toString);
         }
     }
 

@@ -47,6 +47,24 @@ final class SimulatedHost {
         return activity(load.isSudden ? 0 : load.busyLoops, 0, 0, 0, Map.of());
     }
 
+    /** A baseline during which the benchmark's own JIT compilers use this share of every CPU. */
+    Activity compiling(double share) {
+        double used = share * cpus;
+        return new Activity(
+                IntStream.range(0, cpus)
+                        .mapToObj(cpu -> new Activity.Cpu(cpu, share, share, 0))
+                        .toList(),
+                used,
+                used,
+                used,
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                "htb",
+                64 << 20);
+    }
+
     /**
      * @param used the CPUs that the threads used together
      * @param waited the time that they waited for one
