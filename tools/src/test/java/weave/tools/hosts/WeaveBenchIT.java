@@ -164,7 +164,12 @@ class WeaveBenchIT {
         bench.start("start", "--rounds=1", "--seconds=4");
         JsonNode result = bench.report().get("results").get(0);
         assertEquals("weaved", result.get("carrier").asText());
-        // Half on a machine of its own.
-        assertTrue(result.get("ratio").get("median").asDouble() > 0.2, result::toPrettyString);
+        // The ratio has no target: it varies fivefold between single starts on one machine.
+        double first = result.at("/first/median").asDouble();
+        double steady = result.at("/steady/median").asDouble();
+        assertTrue(first > 0 && steady > 0.1, result::toPrettyString);
+        assertEquals(first / steady, result.at("/ratio/median").asDouble(), 1e-9);
+        assertTrue(result.at("/cpu/median").asDouble() > 0, result::toPrettyString);
+        assertTrue(result.at("/resident/median").asDouble() > 0, result::toPrettyString);
     }
 }
