@@ -21,6 +21,7 @@ import weave.bench.lab.CpuTime;
  * @param threads that of each thread of the daemon and the benchmark
  * @param waits the time that each of these waited for a CPU
  * @param queues the packets per second of each receive queue
+ * @param sharesKernel whether the other end runs on the same CPUs
  */
 record Activity(
         List<Cpu> cpus,
@@ -32,7 +33,8 @@ record Activity(
         Map<Integer, Double> queues,
         Map<Counter, Double> counters,
         String qdisc,
-        long tcpBuffer) {
+        long tcpBuffer,
+        boolean sharesKernel) {
     /**
      * The shares of a CPU's time; {@code user} and {@code interrupts} are parts of {@code busy}.
      */
@@ -75,7 +77,8 @@ record Activity(
                 increase(before.queuePackets(), after.queuePackets(), seconds),
                 increase(before.counters(), after.counters(), seconds),
                 after.qdisc(),
-                after.tcpBuffer());
+                after.tcpBuffer(),
+                sharesKernel);
     }
 
     private static double own(List<HostCounters> samples, ToDoubleFunction<OwnTicks> time) {

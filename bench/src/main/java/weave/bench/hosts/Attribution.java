@@ -60,7 +60,8 @@ final class Attribution {
                 counters(sharesTcp),
                 load.qdisc(),
                 load.tcpBuffer(),
-                otherLoad(added));
+                otherLoad(added),
+                load.sharesKernel());
     }
 
     private double higher(ToDoubleFunction<Activity> figure) {

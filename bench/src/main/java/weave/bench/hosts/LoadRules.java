@@ -61,7 +61,8 @@ final class LoadRules {
         }
         Optional<String> saturation = cpuLoad(FULL);
         Optional<String> competition = competition(receiver).or(() -> competition(sender));
-        boolean hasSpareCpu = cpuLoad(SPARE).isEmpty() && competition.isEmpty();
+        Optional<String> highLoad = cpuLoad(SPARE).or(this::loadOfBothEnds);
+        boolean hasSpareCpu = highLoad.isEmpty() && competition.isEmpty();
         tcpBuffers();
         if (isAtLinkSpeed() || isLimitedByNetwork(hasSpareCpu)) {
             return;
@@ -78,7 +79,7 @@ final class LoadRules {
         } else if (hasSpareCpu) {
             flowLimit();
         } else {
-            diagnosis.suspect("during " + probe + " " + cpuLoad(SPARE).orElseThrow());
+            diagnosis.suspect("during " + probe + " " + highLoad.orElseThrow());
         }
         retransmissions();
     }
@@ -124,6 +125,26 @@ final class LoadRules {
                         text(
                                 "the %s's CPU %s was %.0f %% busy with this traffic",
                                 end.role, cpu.name(), 100 * cpu.share()))
+                : Optional.empty();
+    }
+
+    /**
+     * On one machine, a stream's sender and receiver may take turns on one CPU and migrate
+     * together, so that no thread or CPU looks busy. A daemon's threads do not count, because they
+     * spin between packets.
+     */
+    private Optional<String> loadOfBothEnds() {
+        double share =
+                Stream.of(sender.usage.thread(), receiver.usage.thread())
+                        .filter(thread -> thread.name().startsWith("bench-"))
+                        .mapToDouble(Usage.Share::share)
+                        .sum();
+        return sender.usage.sharesKernel() && share >= SPARE
+                ? Optional.of(
+                        text(
+                                "a sender and a receiver on one machine together used %.0f %% of"
+                                        + " a CPU",
+                                100 * share))
                 : Optional.empty();
     }
 

@@ -15,6 +15,7 @@ import weave.bench.hosts.agent.HostCounters.Counter;
  * @param thread the same for the threads of the daemon and the benchmark
  * @param queue the NIC's busiest receive queue and its part of the packets; 0 with a single queue
  * @param perSecond the rates of the counters
+ * @param sharesKernel whether the other end runs on the same CPUs
  */
 public record Usage(
         double busyCpus,
@@ -24,7 +25,8 @@ public record Usage(
         Map<Counter, Double> perSecond,
         String qdisc,
         long tcpBuffer,
-        OtherLoad other) {
+        OtherLoad other,
+        boolean sharesKernel) {
     /** The most used of some resources. */
     public record Share(String name, double share) {
         static final Share NONE = new Share("", 0);
@@ -69,7 +71,8 @@ public record Usage(
                 rates,
                 rounds.getLast().qdisc,
                 rounds.getLast().tcpBuffer,
-                OtherLoad.median(rounds.stream().map(Usage::other).toList()));
+                OtherLoad.median(rounds.stream().map(Usage::other).toList()),
+                rounds.getLast().sharesKernel);
     }
 
     private static <T> T middle(List<T> rounds, ToDoubleFunction<T> figure) {

@@ -38,7 +38,8 @@ class DiagnosisTest {
                 all,
                 "mq",
                 4 << 20,
-                Usage.OtherLoad.NONE);
+                Usage.OtherLoad.NONE,
+                false);
     }
 
     private List<Kind> diagnose(Connection connection, double one, double eight, Usage usage) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.DoubleFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -154,6 +155,51 @@ class PlantedLimitsTest {
             assertOnlyTheLimit(scenario, result);
             assertFalse(result.bottlenecks().isEmpty(), scenario::toString);
         }
+    }
+
+    @Test
+    void shouldNameTheCpuWhenBothEndsTakeTurnsOnOneMachine() {
+        Random random = new Random(firstSeed);
+        for (int i = 0; i < SCENARIOS; i++) {
+            HostsResult result = onOneMachine(random, random.nextDouble(0.7, 1.1));
+
+            assertEquals(Set.of(Kind.CPU), kinds(result), result.bottlenecks()::toString);
+        }
+    }
+
+    @Test
+    void shouldNameTheFlowLimitWhenBothEndsMostlyWaitOnOneMachine() {
+        Random random = new Random(firstSeed);
+        for (int i = 0; i < SCENARIOS; i++) {
+            HostsResult result = onOneMachine(random, random.nextDouble(0.01, 0.1));
+
+            assertEquals(Set.of(Kind.FLOW_LIMIT), kinds(result), result.bottlenecks()::toString);
+        }
+    }
+
+    /** Each stream gets the same CPU time at its two ends together, until the CPUs are full. */
+    private static HostsResult onOneMachine(Random random, double cpusPerStream) {
+        int cpus = 2 << random.nextInt(7);
+        SimulatedHost host = new SimulatedHost(cpus, Load.NONE, random);
+        double partOfSender = random.nextDouble(0.3, 0.7);
+        List<Figure> figures = new ArrayList<>();
+        Map<String, Evidence> evidence = new LinkedHashMap<>();
+        for (String probe : List.of("tcp", "tcp-8")) {
+            int streams = PROBES.get(probe);
+            double both = Math.min(cpus, streams * cpusPerStream);
+            DoubleFunction<Usage> end =
+                    part ->
+                            Attribution.of(
+                                    host.baseline(),
+                                    host.bothEnds(streams, both * part, both),
+                                    host.baseline(),
+                                    true);
+            figures.add(Samples.figure(PathResult.LINK, probe, both));
+            evidence.put(probe, new Evidence(end.apply(partOfSender), end.apply(1 - partOfSender)));
+        }
+        PathResult link =
+                new PathResult(PathResult.LINK, List.of(), List.of(), null, evidence, Map.of());
+        return Samples.result(Samples.HOSTS, figures, List.of(link));
     }
 
     @Test

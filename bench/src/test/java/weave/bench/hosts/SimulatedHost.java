@@ -62,7 +62,33 @@ final class SimulatedHost {
                 Map.of(),
                 Map.of(),
                 "htb",
-                64 << 20);
+                64 << 20,
+                false);
+    }
+
+    /**
+     * One end of streams whose other end is on this host too.
+     *
+     * @param own the CPU time of this end's threads
+     * @param both that of both ends, which the scheduler spreads over all CPUs
+     */
+    Activity bothEnds(int streams, double own, double both) {
+        Map<String, Double> threads = new HashMap<>();
+        IntStream.range(0, streams).forEach(i -> threads.put("bench-stream " + i, own / streams));
+        return new Activity(
+                IntStream.range(0, cpus)
+                        .mapToObj(cpu -> new Activity.Cpu(cpu, both / cpus, 0, 0))
+                        .toList(),
+                both,
+                both,
+                0,
+                threads,
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                "noqueue",
+                64 << 20,
+                true);
     }
 
     /**

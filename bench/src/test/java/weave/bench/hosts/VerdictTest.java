@@ -37,7 +37,8 @@ class VerdictTest {
                         Map.of(),
                         "mq",
                         64 << 20,
-                        otherLoad);
+                        otherLoad,
+                        false);
         Evidence evidence = new Evidence(idle, idle);
         figures.add(Samples.figure(name, "tcp", one));
         figures.add(Samples.figure(name, "tcp-8", eight));
