@@ -75,7 +75,10 @@ declare -A RELEASES=([first]=6a4af6f9 [previous]=73db4075 [latest]=2c4410a8)
 
 # soak_parts_named [NAME]: prints this part, the parts of this group, or all.
 soak_parts_named() {
-    awk -v "name=${1:-}" 'NF && (name == "" || $1 == name || index($1, name "-") == 1) { print $1 }' <<<"$SOAK_PARTS"
+    awk -v "name=${1:-}" '
+        NF && $1 == name { part = $1 "\n" }
+        NF && (name == "" || index($1, name "-") == 1) { group = group $1 "\n" }
+        END { printf "%s", part ? part : group }' <<<"$SOAK_PARTS"
 }
 
 run_soak() {

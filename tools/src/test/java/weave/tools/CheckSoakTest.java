@@ -78,6 +78,18 @@ class CheckSoakTest {
     }
 
     @Test
+    void shouldSelectOnlyOnePartWhenItsNameBeginsAnother() throws Exception {
+        String script =
+                """
+                SOAK_PARTS=$'net-v6-first\\nnet-v6\\nnetwork'
+                for name in net-v6 net none ''; do echo "[$(soak_parts_named $name | xargs)]"; done
+                """;
+        assertEquals(
+                List.of("[net-v6]", "[net-v6-first net-v6]", "[]", "[net-v6-first net-v6 network]"),
+                CheckScript.run(script));
+    }
+
+    @Test
     void shouldKnowAPartWhenTheTableOfPassesNamesIt() throws Exception {
         String stale =
                 "awk '!/^#/ { print $1 }' $PASSES_FILE | sort | comm -23 -"
