@@ -81,7 +81,11 @@ life_cycle() {
     boot_pair disk
     for host in host1 host2; do on $host "$one"; done
     run_section '### Hosts' >>"$work/log"
+    say "$name: purge a member, and join it again"
     on host2 "$remove; $purge; $NOTHING_LEFT"
+    tail -n 5 "$work/log" | grep -aq 'revoke it on an administrator' || die "the purge does not advise a revocation"
+    on host1 'weave revoke host2; weave invite'
+    on host2 "$one; $(grep -a '^weave join ' "$work/log" | tail -n 1)"
     halt_all
 
     boot disk
